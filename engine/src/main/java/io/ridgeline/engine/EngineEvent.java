@@ -81,6 +81,9 @@ public sealed interface EngineEvent {
     /// The log names other members from now on.
     record MembersChanged(PartitionId partition, List<NodeId> members) implements EngineEvent {}
 
+    /// The replica on this node was removed, since the partition is on other nodes now.
+    record ReplicaRemoved(PartitionId partition) implements EngineEvent {}
+
     /// The replica on this node has lost its memory.
     record BecameBlank(PartitionId partition, String reason) implements EngineEvent {}
 

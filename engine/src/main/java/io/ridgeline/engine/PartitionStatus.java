@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param logVersion the version that the log uses; 0 before the first configuration entry
 /// @param pendingWrites the number of writes that are ordered here but not confirmed
 /// @param damagedEntries the number of entries that wait for repair
-/// @param replicas the members that the log names
+/// @param replicas the members that the log names, sorted; at the coordinator, also the learners
 /// @param stopReason empty unless the role is [Role#STOPPED]
 public record PartitionStatus(
         PartitionId partition,
@@ -43,15 +43,18 @@ public record PartitionStatus(
         replicas = List.copyOf(replicas);
     }
 
-    /// A member of the replica set.
+    /// A replica of the partition.
     ///
-    /// @param storageId the storage id that the log names
+    /// @param member whether the log names it. If not, it is a learner, and counts towards no
+    ///   quorum
+    /// @param storageId the storage id that the log names; zeros if it names none
     /// @param alive whether messages of its node arrive here
     /// @param durableIndex the last index on its disk; −1 if this node does not coordinate
     /// @param lagEntries the number of entries that it lacks; −1 if this node does not coordinate
     /// @param degraded whether it lags behind and has to catch up
     public record ReplicaStatus(
             NodeId node,
+            boolean member,
             UUID storageId,
             boolean alive,
             long durableIndex,

@@ -75,6 +75,12 @@ public final class MemoryBucket implements LogBucket {
         return logs.computeIfAbsent(partition, id -> new MemoryLog(id, this));
     }
 
+    @Override
+    public void remove(PartitionId partition) {
+        check();
+        dirty |= logs.remove(partition) != null;
+    }
+
     /// {@return the log of a partition, for inspection}
     public MemoryLog log(PartitionId partition) {
         return (MemoryLog) open(partition);

@@ -162,14 +162,18 @@ public final class ConfigurationChanges {
     ///
     /// The second entry proves it for ever to every replica that has it. A saved watermark could be
     /// lost if all nodes lose power, and then no replica would know that a readmitted one votes.
-    public void repeatConfirmed() {
+    ///
+    /// @return whether it was appended, so that only this configuration is in force
+    public boolean repeatConfirmed() {
         if (log.memberships().isRepeated() || !isAllowed()) {
-            return;
+            return false;
         }
         ByteBuffer payload = log.memberships().latest().encode();
-        if (hasSpace(payload)) {
-            sequencer.append(EntryKind.CONFIGURATION, payload);
+        if (!hasSpace(payload)) {
+            return false;
         }
+        sequencer.append(EntryKind.CONFIGURATION, payload);
+        return true;
     }
 
     /// Changes the quorums for an operator.

@@ -8,10 +8,11 @@ import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/// Gives a partition back to an older replica that has caught up, after a delay (M1, M2).
+/// Gives a partition to the replica that should coordinate it, once that has caught up, after a
+/// delay. A layout names this replica; without one, it is the oldest (M1, M2).
 ///
-/// Preference never deposes a coordinator: failback is a transfer. A partition that an operator or
-/// balancing has placed here stays, and a replica with a slow disk gets nothing (H13).
+/// Preference never deposes a coordinator: failback is a transfer. A partition that an operator has
+/// placed here stays, and a replica with a slow disk gets nothing (H13).
 ///
 /// If the partition is to leave this node, a replica that stays gets it soon (N6).
 public final class Failback {
@@ -22,7 +23,7 @@ public final class Failback {
     private final Transfer transfer;
     private final FailbackDelay delay;
     private boolean isEpochConfirmed;
-    private boolean prefersOlder;
+    private boolean followsPreference;
     private long dueAt = Long.MAX_VALUE;
     private @Nullable NodeId candidate;
 
@@ -47,7 +48,7 @@ public final class Failback {
     /// @param reason the reason for the takeover
     public void begin(Reason reason) {
         isEpochConfirmed = true;
-        prefersOlder = reason != Reason.PLACED && context.timings().transferHoldNanos() > 0;
+        followsPreference = reason != Reason.PLACED && context.timings().transferHoldNanos() > 0;
         review();
     }
 
@@ -57,20 +58,31 @@ public final class Failback {
 
     /// {@return the replica that should coordinate instead; null if there is none}
     private @Nullable NodeId successor() {
-        return isLeaving() ? oldestLevel(false) : prefersOlder ? oldestLevel(true) : null;
+        if (isLeaving()) {
+            return oldestLevel(false);
+        } else if (!followsPreference) {
+            return null;
+        }
+        return log.hasLayout() ? preferred() : oldestLevel(true);
     }
 
-    /// Looks for an older replica again, after nodes or their progress have changed.
+    /// {@return the replica that the layout prefers, if it is another one and has caught up}
+    private @Nullable NodeId preferred() {
+        Progress progress = replication.of(log.placement().nodes().getFirst());
+        return progress != null && isFit(progress) ? progress.node : null;
+    }
+
+    /// Looks for a successor again, after nodes or their progress have changed.
     public void review() {
         if (!isEpochConfirmed || transfer.isActive()) {
             return;
         }
-        NodeId older = successor();
-        if (older == null) {
+        NodeId successor = successor();
+        if (successor == null) {
             candidate = null;
             dueAt = Long.MAX_VALUE;
-        } else if (!older.equals(candidate)) {
-            candidate = older;
+        } else if (!successor.equals(candidate)) {
+            candidate = successor;
             dueAt = context.now() + (isLeaving() ? context.timings().stepNanos() : delay.nanos());
             context.wakeBy(dueAt);
         }
@@ -87,15 +99,15 @@ public final class Failback {
         dueAt = Long.MAX_VALUE;
         NodeId waited = candidate;
         candidate = null;
-        NodeId older = successor();
-        if (older == null || !older.equals(waited) || transfer.isActive()) {
+        NodeId successor = successor();
+        if (successor == null || !successor.equals(waited) || transfer.isActive()) {
             review();
             return;
         }
         if (!isLeaving()) {
             delay.increase();
         }
-        start(older);
+        start(successor);
     }
 
     /// Gives the partition at once to the oldest replica that has caught up, if there is one.

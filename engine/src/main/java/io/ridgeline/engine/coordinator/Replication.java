@@ -9,6 +9,7 @@ import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.FromCoordinator.ConfirmTransaction;
 import io.ridgeline.engine.message.FromCoordinator.MemoryLost;
+import io.ridgeline.engine.message.FromCoordinator.RemovalConsent;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateRefusal;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
@@ -44,6 +45,10 @@ public final class Replication {
     private final Timings timings;
     private final RecentEntries recent;
     private final Map<NodeId, Progress> byNode = new TreeMap<>();
+
+    /// The storage ids of the replicas that were told to remove their logs. What they have
+    /// acknowledged must not count, even if the layout wants a replica on their nodes again.
+    private final Set<UUID> removed = new HashSet<>();
 
     /// @param recentBytes the budget for recent entries of all partitions of the shard
     public Replication(
@@ -95,6 +100,21 @@ public final class Replication {
                 onNewContact(node);
             }
         }
+    }
+
+    /// {@return whether a replica was told to remove its log}
+    public boolean isRemoved(UUID storageId) {
+        return !removed.isEmpty() && removed.contains(storageId);
+    }
+
+    /// Tells a replica to remove its log, perhaps once more.
+    public void remove(NodeId node, UUID storageId) {
+        removed.add(storageId);
+        Progress progress = byNode.get(node);
+        if (progress != null && storageId.equals(progress.storageId)) {
+            progress.storageId = null;
+        }
+        context.send(node, Lane.CONTROL, new RemovalConsent(log.header(), storageId));
     }
 
     /// {@return the progress of all other replicas}

@@ -454,6 +454,18 @@ public final class ReplicaLog {
         return !hasLayout || placement.nodes().contains(node);
     }
 
+    /// {@return whether a node does not need its replica any more}
+    ///
+    /// The layout wants the partition on other nodes, and the log proves that they are its members.
+    /// Until then, the old replica may be needed for the takeover that completes the change (N7).
+    public boolean isDispensable(NodeId node) {
+        return !isPlacedOn(node)
+                && !memberships.isEmpty()
+                && memberships.isRepeated()
+                && !memberships.isChanging(watermark.index())
+                && !memberships.nodes().contains(node);
+    }
+
     /// {@return whether this replica may take part in the first start of the partition}
     public boolean mayBegin() {
         return lastIndex == 0 && placement.mayBeginLog();

@@ -3,6 +3,7 @@ package io.ridgeline.engine.message;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogPosition;
 import java.util.List;
+import java.util.UUID;
 
 /// Messages that only a coordinator sends, to the other replicas, in the epoch that it coordinates.
 public sealed interface FromCoordinator extends PartitionMessage {
@@ -30,6 +31,12 @@ public sealed interface FromCoordinator extends PartitionMessage {
     /// @param placed whether an operator or balancing asked for it, so that the partition stays
     ///   there
     record TransferConsent(Header header, boolean placed) implements FromCoordinator {}
+
+    /// Remove your replica. The partition is on other nodes, and what the replica has acknowledged
+    /// will never count again (N7).
+    ///
+    /// @param removed the storage id of the replica
+    record RemovalConsent(Header header, UUID removed) implements FromCoordinator {}
 
     /// Your disk holds less than it has acknowledged: it was restored from an old copy (H17).
     record MemoryLost(Header header, long acknowledgedIndex) implements FromCoordinator {}

@@ -2,6 +2,7 @@ package io.ridgeline.engine.message;
 
 import io.ridgeline.engine.message.FromCoordinator.ConfirmTransaction;
 import io.ridgeline.engine.message.FromCoordinator.MemoryLost;
+import io.ridgeline.engine.message.FromCoordinator.RemovalConsent;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.FromCoordinator.RoundRequest;
 import io.ridgeline.engine.message.FromCoordinator.TransferConsent;
@@ -13,6 +14,7 @@ import io.ridgeline.engine.message.Takeover.PollRequest;
 import io.ridgeline.engine.message.Takeover.TakeoverPromise;
 import io.ridgeline.engine.message.Takeover.TakeoverRefusal;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
+import io.ridgeline.engine.message.ToCoordinator.RemovalRequest;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateRefusal;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
 import io.ridgeline.engine.message.ToCoordinator.RoundAnswer;
@@ -50,6 +52,8 @@ final class PartitionMessageCodec {
     private static final int ROUND_REQUEST = 15;
     private static final int ROUND_ANSWER = 16;
     private static final int MEMORY_LOST = 17;
+    private static final int REMOVAL_REQUEST = 18;
+    private static final int REMOVAL_CONSENT = 19;
 
     private PartitionMessageCodec() {}
 
@@ -162,6 +166,11 @@ final class PartitionMessageCodec {
                 out.varint(acknowledgedIndex);
                 yield MEMORY_LOST;
             }
+            case RemovalRequest _ -> REMOVAL_REQUEST;
+            case RemovalConsent(_, UUID removed) -> {
+                out.uuid(removed);
+                yield REMOVAL_CONSENT;
+            }
         };
     }
 
@@ -170,7 +179,7 @@ final class PartitionMessageCodec {
         if (type >= NodeMessageCodec.FIRST_TYPE) {
             return NodeMessageCodec.decode(type, in);
         }
-        if (type < WRITE || type > MEMORY_LOST) {
+        if (type < WRITE || type > REMOVAL_CONSENT) {
             return null;
         }
         Header header = new Header(new PartitionId(in.u32()), in.small(), in.size(), in.uuid());
@@ -211,6 +220,8 @@ final class PartitionMessageCodec {
             case ROUND_REQUEST -> new RoundRequest(header, in.size());
             case ROUND_ANSWER -> new RoundAnswer(header, in.size());
             case MEMORY_LOST -> new MemoryLost(header, in.size());
+            case REMOVAL_REQUEST -> new RemovalRequest(header);
+            case REMOVAL_CONSENT -> new RemovalConsent(header, in.uuid());
             default -> throw new MalformedDataException("no decoder for message type " + type);
         };
     }

@@ -23,6 +23,10 @@ public sealed interface ToCoordinator extends PartitionMessage {
     /// The replica is still in the coordinator's epoch, as of this round.
     record RoundAnswer(Header header, long round) implements ToCoordinator {}
 
+    /// The layout wants the partition on other nodes. May this replica be removed? Answered by
+    /// [FromCoordinator.RemovalConsent], or not at all.
+    record RemovalRequest(Header header) implements ToCoordinator {}
+
     /// Refuses a message of a lower epoch or an older history. The header has the current ones. It
     /// also goes to candidates and replicas that are behind.
     ///

@@ -25,6 +25,7 @@ import io.ridgeline.engine.log.EpochStart.Reason;
 import io.ridgeline.engine.message.Header;
 import io.ridgeline.engine.message.NodeMessage.Phase;
 import io.ridgeline.engine.message.ToCoordinator;
+import io.ridgeline.engine.message.ToCoordinator.RemovalRequest;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateRefusal;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
 import io.ridgeline.engine.message.ToCoordinator.RoundAnswer;
@@ -212,6 +213,15 @@ final class Coordinator extends RoleState {
 
     @Override
     void onReplicaMessage(Incarnation sender, ToCoordinator message) {
+        UUID storageId = message.header().storageId();
+        boolean mayBeRemoved =
+                message instanceof RemovalRequest
+                        && isEpochConfirmed
+                        && log.isDispensable(sender.node());
+        if (mayBeRemoved || replication.isRemoved(storageId)) {
+            replication.remove(sender.node(), storageId);
+            return;
+        }
         Progress progress = replication.of(sender.node());
         if (progress == null) {
             return;
@@ -231,6 +241,9 @@ final class Coordinator extends RoleState {
             case RoundAnswer(Header header, long round) -> {
                 replication.onRoundAnswer(progress, header.storageId(), round);
                 countRounds();
+            }
+            case RemovalRequest _ -> {
+                // It asks again.
             }
             case Superseded _ -> {
                 // If its epoch were higher, this replica would be a follower by now.
@@ -299,7 +312,9 @@ final class Coordinator extends RoleState {
                 configurationChanges.readmit(progress);
             }
         }
-        configurationChanges.repeatConfirmed();
+        if (configurationChanges.repeatConfirmed()) {
+            replication.reviewLearners();
+        }
         configurationChanges.followPlacement(replication.all());
         upgrade.review();
         host.touch();

@@ -11,6 +11,7 @@ import io.ridgeline.engine.log.ReplicaLog.Applied;
 import io.ridgeline.engine.message.FromCoordinator;
 import io.ridgeline.engine.message.FromCoordinator.ConfirmTransaction;
 import io.ridgeline.engine.message.FromCoordinator.MemoryLost;
+import io.ridgeline.engine.message.FromCoordinator.RemovalConsent;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.FromCoordinator.RoundRequest;
 import io.ridgeline.engine.message.FromCoordinator.TransferConsent;
@@ -32,6 +33,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// A replica that copies the coordinator's log and promises epochs.
@@ -48,6 +50,7 @@ final class Follower extends RoleState {
     private final CatchUp catchUp;
     private final TakeoverTimer takeoverTimer;
     private final LearnerCatchUp learnerCatchUp;
+    private final RemovalTimer removalTimer;
 
     /// Writes that wait for the new coordinator after a transfer.
     private final Queue<ExecuteTransaction> held = new ArrayDeque<>();
@@ -81,6 +84,7 @@ final class Follower extends RoleState {
                         failedTakeovers,
                         failures -> Candidate.start(replica, Reason.TAKEOVER, failures));
         learnerCatchUp = new LearnerCatchUp(log, host, replica.detector, replica.leadership);
+        removalTimer = new RemovalTimer(log, host, replica.leadership);
     }
 
     @Override
@@ -98,6 +102,7 @@ final class Follower extends RoleState {
     private void review() {
         takeoverTimer.review();
         learnerCatchUp.review();
+        removalTimer.review();
     }
 
     // ---- the coordinator ----
@@ -119,6 +124,7 @@ final class Follower extends RoleState {
                     host.send(sender.node(), Lane.CONTROL, new RoundAnswer(log.header(), round));
             case TransferConsent(_, boolean placed) -> onConsent(placed);
             case MemoryLost(_, long acknowledged) -> onMemoryLost(sender, acknowledged);
+            case RemovalConsent(_, UUID removed) -> onRemovalConsent(removed);
         }
         checkVote();
     }
@@ -295,9 +301,24 @@ final class Follower extends RoleState {
         if (log.lastIndex() >= acknowledged) {
             return;
         }
-        String reason =
+        becomeBlank(
                 "%s has seen index %d here, now the last one is %d"
-                        .formatted(sender, acknowledged, log.lastIndex());
+                        .formatted(sender, acknowledged, log.lastIndex()));
+    }
+
+    private void onRemovalConsent(UUID removed) {
+        if (!removed.equals(log.storageId())) {
+            return;
+        }
+        if (log.isPlacedOn(host.self())) {
+            // The layout has changed once more, but the coordinator will ignore this replica.
+            becomeBlank("it was removed, and a later layout wants it here again");
+        } else {
+            host.remove();
+        }
+    }
+
+    private void becomeBlank(String reason) {
         host.record(new EngineEvent.BecameBlank(host.partition(), reason));
         log.format();
         matched = 0;
@@ -383,6 +404,7 @@ final class Follower extends RoleState {
         catchUp.onTimer(nowNanos);
         expireHeld(nowNanos);
         learnerCatchUp.onTimer(nowNanos);
+        removalTimer.onTimer(nowNanos);
         takeoverTimer.onTimer(nowNanos);
     }
 

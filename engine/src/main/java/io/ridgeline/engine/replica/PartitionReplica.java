@@ -45,8 +45,9 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.transport.Lane;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -667,18 +668,19 @@ public final class PartitionReplica {
         int write = 0;
         int takeover = 0;
         int logVersion = 0;
-        List<ReplicaStatus> members = new ArrayList<>();
-        if (log.memberships().isEmpty()) {
+        SortedMap<NodeId, ReplicaStatus> replicas = new TreeMap<>();
+        if (log.memberships().isEmpty() || isCoordinating()) {
             for (NodeId node : log.placement().nodes()) {
-                members.add(status(node, new UUID(0, 0)));
+                replicas.put(node, status(node, false, new UUID(0, 0)));
             }
-        } else {
+        }
+        if (!log.memberships().isEmpty()) {
             Configuration configuration = log.memberships().latest();
             write = configuration.quorum().write();
             takeover = configuration.quorum().takeover();
             logVersion = configuration.logVersion();
             for (Member member : configuration.members()) {
-                members.add(status(member.node(), member.storageId()));
+                replicas.put(member.node(), status(member.node(), true, member.storageId()));
             }
         }
         return new PartitionStatus(
@@ -698,11 +700,11 @@ public final class PartitionReplica {
                 logVersion,
                 role.pendingWrites(),
                 log.repair().damagedEntries(),
-                members,
+                List.copyOf(replicas.values()),
                 role.stopReason());
     }
 
-    private ReplicaStatus status(NodeId node, UUID storageId) {
+    private ReplicaStatus status(NodeId node, boolean member, UUID storageId) {
         boolean self = node.equals(host.self());
         boolean alive = self || detector.isAlive(node);
         long durable = -1;
@@ -714,6 +716,6 @@ public final class PartitionReplica {
             lag = log.lastIndex() - durable;
             degraded = progress != null && (!progress.isLevel() || !alive);
         }
-        return new ReplicaStatus(node, storageId, alive, durable, lag, degraded);
+        return new ReplicaStatus(node, member, storageId, alive, durable, lag, degraded);
     }
 }

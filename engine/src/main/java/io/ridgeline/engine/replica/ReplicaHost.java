@@ -11,6 +11,9 @@ import io.ridgeline.spi.NodeId;
 /// The services of the shard that only a replica and its roles use, not their parts.
 public interface ReplicaHost extends ReplicaContext {
 
+    /// Removes this replica with its log at the end of the turn.
+    void remove();
+
     /// {@return the budget for recent entries of all coordinators of the shard}
     ByteBudget recentBytes();
 

@@ -172,7 +172,7 @@ public final class Shard {
     }
 
     /// The partitions should be on other nodes from now on. Each coordinator changes the members of
-    /// its partition until they are. A replica that is not a member any more keeps its data.
+    /// its partition until they are. A replica that is not needed any more is removed with its log.
     ///
     /// Called before [#start] with the last known layout, if there is one.
     ///
@@ -408,6 +408,9 @@ public final class Shard {
         touched = new ArrayList<>();
         for (int i = 0; i < turn.size(); i++) {
             turn.get(i).endTurn();
+            if (turn.get(i).isObsolete) {
+                remove(turn.get(i));
+            }
         }
         peers.flush();
         needsSync = hasJustSynced && !failed && bucket.isDirty();
@@ -415,6 +418,31 @@ public final class Shard {
         if (syncStartedAt < 0 && !awaitingSync.isEmpty()) {
             syncStartedAt = now;
         }
+    }
+
+    /// Removes a replica with its log.
+    private void remove(HostedReplica hosted) {
+        if (failed || replicas.get(hosted.partition) != hosted) {
+            return;
+        }
+        try {
+            bucket.remove(hosted.partition);
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.FULL) {
+                onStorageFailed(e, now);
+            }
+            // Tried again whenever the replica is touched.
+            return;
+        }
+        hosted.replica.halt("removed", Cause.PARTITION_STOPPED);
+        hosted.isRemoved = true;
+        replicas.remove(hosted.partition);
+        opened.remove(hosted.replica);
+        pageRequests.removeIf(page -> page.replica() == hosted);
+        if (lastUsed == hosted) {
+            lastUsed = null;
+        }
+        ports.record(new EngineEvent.ReplicaRemoved(hosted.partition));
     }
 
     private void servePages() {
@@ -528,6 +556,8 @@ public final class Shard {
         private final PartitionReplica replica;
         private boolean isTouched;
         private boolean isPublishDue;
+        private boolean isObsolete;
+        private boolean isRemoved;
         private @Nullable PartitionView lastPublished;
         private long timerAt = Long.MAX_VALUE;
 
@@ -537,6 +567,9 @@ public final class Shard {
         }
 
         private void call(Consumer<PartitionReplica> input) {
+            if (isRemoved) {
+                return;
+            }
             try {
                 input.accept(replica);
             } catch (RuntimeException e) {
@@ -555,6 +588,9 @@ public final class Shard {
 
         private void endTurn() {
             isTouched = false;
+            if (isRemoved) {
+                return;
+            }
             call(PartitionReplica::endTurn);
             if (isPublishDue) {
                 isPublishDue = false;
@@ -585,6 +621,12 @@ public final class Shard {
                 isTouched = true;
                 touched.add(this);
             }
+        }
+
+        @Override
+        public void remove() {
+            isObsolete = true;
+            touch();
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.ridgeline.engine.StreamCondition;
 import io.ridgeline.engine.StreamVersions;
 import io.ridgeline.engine.message.FromCoordinator.ConfirmTransaction;
 import io.ridgeline.engine.message.FromCoordinator.MemoryLost;
+import io.ridgeline.engine.message.FromCoordinator.RemovalConsent;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.FromCoordinator.RoundRequest;
 import io.ridgeline.engine.message.FromCoordinator.TransferConsent;
@@ -29,6 +30,7 @@ import io.ridgeline.engine.message.Takeover.PollRequest;
 import io.ridgeline.engine.message.Takeover.TakeoverPromise;
 import io.ridgeline.engine.message.Takeover.TakeoverRefusal;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
+import io.ridgeline.engine.message.ToCoordinator.RemovalRequest;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateRefusal;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
 import io.ridgeline.engine.message.ToCoordinator.RoundAnswer;
@@ -123,6 +125,8 @@ class CodecTest {
         all.put("round-request", new RoundRequest(H, 77));
         all.put("round-answer", new RoundAnswer(H, 77));
         all.put("memory-lost", new MemoryLost(H, 12));
+        all.put("removal-request", new RemovalRequest(H));
+        all.put("removal-consent", new RemovalConsent(H, new UUID(1, 2)));
         all.put(
                 "heartbeat",
                 new Heartbeat(

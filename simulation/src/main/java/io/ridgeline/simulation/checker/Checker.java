@@ -281,6 +281,11 @@ public final class Checker implements DiskObserver {
         publishedIndexes.merge(partition, watermark.index(), Math::max);
     }
 
+    /// A node has removed its replica of a partition. It may get another one later.
+    public void onRemoved(Incarnation incarnation, PartitionId partition) {
+        watermarks.remove(new IncarnationKey(partition, incarnation));
+    }
+
     /// Requires that a position is chosen, and that the node's log up to it equals the chosen one.
     public void checkChosen(
             Incarnation incarnation,

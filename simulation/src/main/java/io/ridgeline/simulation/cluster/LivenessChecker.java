@@ -302,13 +302,24 @@ public final class LivenessChecker {
         @Nullable PartitionStatus status = shard == null ? null : shard.status().get(partition);
         return status != null
                 && status.replicas().stream()
+                        .filter(ReplicaStatus::member)
                         .map(ReplicaStatus::node)
                         .toList()
                         .equals(cluster.replicasOf(partition).stream().map(SimNode::id).toList());
     }
 
+    /// {@return whether a node still has the log of a partition that should be on others}
+    private boolean isElsewhere(PartitionId partition) {
+        List<SimNode> replicas = cluster.replicasOf(partition);
+        return cluster.hasLayout()
+                && cluster.nodes().stream()
+                        .filter(node -> !replicas.contains(node))
+                        .map(SimNode::shard)
+                        .anyMatch(shard -> shard != null && shard.status().containsKey(partition));
+    }
+
     private boolean areHealthy(PartitionId partition) {
-        if (!isInPlace(partition)) {
+        if (!isInPlace(partition) || isElsewhere(partition)) {
             return false;
         }
         for (SimNode node : cluster.replicasOf(partition)) {

@@ -467,6 +467,10 @@ public final class SimCluster {
                 }
                 case EngineEvent.BecameBlank(PartitionId partition, _) ->
                         dataLoss.onLost(node, partition);
+                case EngineEvent.ReplicaRemoved(PartitionId partition) -> {
+                    node.unpublish(partition);
+                    checker.onRemoved(incarnation, partition);
+                }
                 default -> {
                     // Only counted.
                 }

@@ -144,6 +144,10 @@ public final class SimNode {
         published.put(partition, state);
     }
 
+    void unpublish(PartitionId partition) {
+        published.remove(partition);
+    }
+
     long nowNanos() {
         return queue.now() + nanoBase;
     }

@@ -17,6 +17,8 @@ sealed interface DiskWrite {
 
     record Save(PartitionId partition, HardState hardState) implements DiskWrite {}
 
+    record Remove(PartitionId partition) implements DiskWrite {}
+
     /// Makes a replica blank: a new storage id and an empty log.
     record Format(PartitionId partition, UUID storageId) implements DiskWrite {}
 }

@@ -105,6 +105,13 @@ public final class ObservedBucket implements LogBucket, PrefixHashes {
     }
 
     @Override
+    public void remove(PartitionId partition) {
+        bucket.remove(partition);
+        logs.remove(partition);
+        synced.last.remove(partition);
+    }
+
+    @Override
     public boolean isDirty() {
         return bucket.isDirty();
     }

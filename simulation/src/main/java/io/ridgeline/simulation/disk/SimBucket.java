@@ -169,6 +169,14 @@ public final class SimBucket implements LogBucket, PrefixHashes {
     }
 
     @Override
+    public void remove(PartitionId partition) {
+        checkOpen();
+        if (logs.remove(partition) != null) {
+            write(new DiskWrite.Remove(partition));
+        }
+    }
+
+    @Override
     public boolean isDirty() {
         return disk.cache().size() > dirtyFrom;
     }

@@ -279,6 +279,7 @@ public final class SimDisk implements DurableState {
         }
         switch (write) {
             case DiskWrite.Create _ -> throw new IllegalStateException("created above");
+            case DiskWrite.Remove(PartitionId partition) -> images.remove(partition);
             case DiskWrite.Append(PartitionId partition, var entry, long prefixHash) -> {
                 if (entry.index() != image.entries.size() + 1L) {
                     // Follows a write that a broken sync has dropped. Recovery from a real disk

@@ -1,0 +1,51 @@
+package io.ridgeline.engine.replica;
+
+import io.ridgeline.engine.context.ReplicaContext;
+import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.message.ToCoordinator.RemovalRequest;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.transport.Lane;
+
+/// Asks the coordinator for the consent to remove this replica, as long as a layout wants the
+/// partition on other nodes (N7).
+///
+/// The replica cannot decide this alone: a configuration that it has not heard of may name it.
+final class RemovalTimer {
+    private final ReplicaLog log;
+    private final ReplicaContext context;
+    private final Leadership leadership;
+    private long requestAt = Long.MAX_VALUE;
+
+    RemovalTimer(ReplicaLog log, ReplicaContext context, Leadership leadership) {
+        this.log = log;
+        this.context = context;
+        this.leadership = leadership;
+    }
+
+    /// Starts or stops, after a layout may have changed the placement.
+    void review() {
+        if (log.isPlacedOn(context.self())) {
+            requestAt = Long.MAX_VALUE;
+        } else if (requestAt == Long.MAX_VALUE) {
+            requestAt = context.now() + context.timings().detectorNanos();
+            context.wakeBy(requestAt);
+        }
+    }
+
+    void onTimer(long nowNanos) {
+        if (requestAt == Long.MAX_VALUE) {
+            return;
+        }
+        if (nowNanos >= requestAt) {
+            requestAt = nowNanos + context.timings().detectorNanos();
+            NodeId coordinator = leadership.coordinator();
+            if (coordinator != null) {
+                context.send(
+                        coordinator,
+                        Lane.CONTROL,
+                        new RemovalRequest(log.header(leadership.epoch())));
+            }
+        }
+        context.wakeBy(requestAt);
+    }
+}
