@@ -35,6 +35,15 @@ final class MemoryBucket implements LogBucket {
         return logs.computeIfAbsent(partition, id -> new MemoryLog(id, node, this));
     }
 
+    @Override
+    public void remove(PartitionId partition) {
+        requireOpen();
+        MemoryLog log = logs.remove(partition);
+        if (log != null) {
+            log.remove();
+        }
+    }
+
     /// Notes a change, and the memory that it takes or frees.
     void changed(long bytes) {
         bytesFree.addAndGet(-bytes);

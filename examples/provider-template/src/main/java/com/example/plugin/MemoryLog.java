@@ -13,6 +13,7 @@ import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.LogState;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
+import io.ridgeline.spi.storage.support.GuardedLogReader;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -24,6 +25,7 @@ final class MemoryLog implements PartitionLog {
     private final NodeId node;
     private final MemoryBucket bucket;
     private final MemoryLogReader entries = new MemoryLogReader();
+    private final GuardedLogReader reader;
     private UUID storageId = UUID.randomUUID();
     private HardState hardState;
     private LogPosition durable = LogPosition.NONE;
@@ -33,6 +35,7 @@ final class MemoryLog implements PartitionLog {
         this.partition = partition;
         this.node = node;
         this.bucket = bucket;
+        reader = new GuardedLogReader(partition, entries);
         hardState = HardState.initial(node);
     }
 
@@ -144,6 +147,12 @@ final class MemoryLog implements PartitionLog {
 
     @Override
     public LogReader reader() {
-        return entries;
+        return reader;
+    }
+
+    /// Frees the memory of the log, which nobody can read afterwards.
+    void remove() {
+        reader.setRemoved();
+        removeAfter(0);
     }
 }

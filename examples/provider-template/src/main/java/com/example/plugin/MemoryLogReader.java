@@ -73,13 +73,14 @@ final class MemoryLogReader implements LogReader {
                 Transaction transaction = entry.transaction();
                 byFirstSequence.remove(transaction.firstSequence());
                 for (int i = 0; i < transaction.streams().size(); i++) {
-                    byFirstVersion
-                            .get(transaction.streams().get(i))
-                            .remove(transaction.firstVersion(i));
+                    StreamKey stream = transaction.streams().get(i);
+                    byFirstVersion.get(stream).remove(transaction.firstVersion(i));
+                    byFirstVersion.remove(stream, Map.of());
                 }
                 Events events = transaction.events();
                 while (events.next()) {
                     byId.get(events.id()).removeLast();
+                    byId.remove(events.id(), List.of());
                 }
             }
         }

@@ -9,6 +9,7 @@ import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.tck.EventStorageContract;
 import io.ridgeline.spi.tck.TestEntries;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /// The data ends with the process, so the `DurableStorageContract` does not apply.
@@ -16,6 +17,11 @@ class MemoryStorageTest extends EventStorageContract {
     @Override
     protected EventStorageProvider provider() {
         return new MemoryStorageProvider();
+    }
+
+    @Override
+    protected long usedBytes(Path dataFolder, LogBucket bucket) {
+        return -bucket.clientBytesFree();
     }
 
     @Test

@@ -154,6 +154,9 @@ public final class QuietLoop {
         }
 
         @Override
+        public void remove(PartitionId partition) {}
+
+        @Override
         public void close() {}
     }
 

@@ -56,6 +56,49 @@ public abstract class DurableStorageContract extends EventStorageContract {
     @Nested
     class AfterARestart {
         @Test
+        void aRemovedLogIsGoneAndItsSpaceIsFreed() throws Exception {
+            long empty = usedBytes(data, bucket);
+            List<Entry> kept = fillBothPartitions();
+            long filled = usedBytes(data, bucket);
+            bucket.remove(Q);
+            bucket.sync();
+            verifyAndReopen();
+            assertThat(bucket.partitions()).containsExactly(P);
+            awaitFreedSpace(empty, filled, kept);
+            verifyAndReopen();
+            assertThat(bucket.partitions()).containsExactly(P);
+            assertThat(TestEntries.bytes(all())).isEqualTo(TestEntries.bytes(kept));
+        }
+
+        private void verifyAndReopen() {
+            storage.close();
+            VerificationReport report = provider().verify(context());
+            assertThat(report.problems()).isEmpty();
+            assertThat(report.partitions()).isEqualTo(1);
+            open();
+        }
+
+        @Test
+        void aLogThatFollowsARemovedOneHasOnlyItsOwnEntries() {
+            append("old");
+            append("old");
+            bucket.sync();
+            confirmAll();
+            maintain();
+            bucket.remove(P);
+            bucket.sync();
+            log = bucket.open(P);
+            UUID storageId = log.state().storageId();
+            Entry entry = append("new");
+            bucket.sync();
+            maintain();
+            verifyAndReopen();
+            assertThat(log.state().storageId()).isEqualTo(storageId);
+            assertThat(TestEntries.bytes(all())).containsExactly(entry.encoded());
+            assertThat(log.lastVersion(new StreamKey("old", "old"))).isEqualTo(-1);
+        }
+
+        @Test
         void anEmptyLogExistsIfItWasSynced() {
             UUID storageId = log.state().storageId();
             bucket.sync();

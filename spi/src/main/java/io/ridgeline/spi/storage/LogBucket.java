@@ -26,9 +26,7 @@ public interface LogBucket extends AutoCloseable {
     /// partition has no log, nothing happens.
     ///
     /// @throws StorageException of kind `FULL` if nothing has changed, `FAILED` or `CLOSED`
-    default void remove(PartitionId partition) {
-        throw new UnsupportedOperationException("this storage cannot remove " + partition);
-    }
+    void remove(PartitionId partition);
 
     /// {@return whether the storage is reached through a network}
     ///

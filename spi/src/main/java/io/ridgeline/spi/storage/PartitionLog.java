@@ -56,7 +56,9 @@ public interface PartitionLog {
     }
 
     /// Makes the replica blank: removes all entries and the hard state, and creates a new storage
-    /// id. Durable with the next sync.
+    /// id. Durable with the next sync. The disk space is freed later, by [LogBucket#maintain].
+    ///
+    /// The [#reader] stays valid. Each of its queries sees either the old log or the new one.
     void format();
 
     /// Replaces a damaged entry. The storage verifies that the new entry agrees with everything

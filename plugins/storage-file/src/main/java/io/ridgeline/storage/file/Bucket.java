@@ -11,12 +11,14 @@ import io.ridgeline.storage.file.index.IndexCompactor;
 import io.ridgeline.storage.file.index.SpareTables;
 import io.ridgeline.storage.file.manifest.BucketFolder;
 import io.ridgeline.storage.file.manifest.Manifest;
+import io.ridgeline.storage.file.segment.Location;
 import io.ridgeline.storage.file.segment.LogScan;
 import io.ridgeline.storage.file.segment.Records;
 import io.ridgeline.storage.file.segment.SegmentHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// thread, except for the checks that readers use.
 ///
 /// The owner writes the log. [Maintenance] does slow work in the background: it allocates the next
-/// segment, and flushes and merges the index.
+/// segment, flushes and merges the index, and compacts segments.
 final class Bucket implements LogBucket {
     private final BucketFolder folder;
     private final StorageOptions options;
@@ -45,6 +47,7 @@ final class Bucket implements LogBucket {
     private final LogWriter writer;
     private final BucketIndex index;
     private final IndexCompactor compactor;
+    private final SegmentCompactor segmentCompactor;
     private final Maintenance maintenance;
     private final Watermarks watermarks;
     private final NavigableMap<PartitionId, Log> logs = new TreeMap<>();
@@ -54,6 +57,9 @@ final class Bucket implements LogBucket {
 
     /// All batches that begin before this location are synced.
     private volatile long syncedEnd;
+
+    /// Whether a log was removed or formatted since the last sync.
+    private boolean hasDroppedLog;
 
     private int nextLogId = 1;
     private @Nullable String failure;
@@ -105,8 +111,11 @@ final class Bucket implements LogBucket {
                         () -> syncedEnd,
                         entries::repairs,
                         spareTables);
-        this.maintenance = new Maintenance(folder, preallocator, compactor);
+        this.segmentCompactor =
+                new SegmentCompactor(folder, segments, () -> Location.segment(syncedEnd));
+        this.maintenance = new Maintenance(folder, preallocator, compactor, segmentCompactor);
         this.watermarks = new Watermarks(folder.disk(), folder.path(), watermarkChange);
+        reserveLogIds(manifest.dropped().ids().length());
     }
 
     private long openSegment() {
@@ -217,6 +226,43 @@ final class Bucket implements LogBucket {
         return log;
     }
 
+    @Override
+    public void remove(PartitionId partition) {
+        checkWritable();
+        Log log = logs.get(partition);
+        if (log == null) {
+            return;
+        }
+        BitSet dropped = unusedLogIds();
+        dropped.set(log.logId());
+        try {
+            // A formatted log may count as dropped only once its successor is durable.
+            writer.flush();
+            folder.update(manifest ->
+                    manifest.withDropped(manifest.dropped().with(dropped, writer.segment())));
+        } catch (IOException e) {
+            // Even on a full disk: one copy of the manifest may have the change.
+            throw fail(e);
+        }
+        log.removed();
+        logs.remove(partition);
+        index.remove(partition);
+        logDropped();
+    }
+
+    /// Notes that a log was removed or formatted.
+    void logDropped() {
+        hasDroppedLog = true;
+    }
+
+    /// {@return the ids that were assigned, and that no log has any more}
+    private BitSet unusedLogIds() {
+        BitSet unused = new BitSet();
+        unused.set(1, nextLogId);
+        logs.values().forEach(log -> unused.clear(log.logId()));
+        return unused;
+    }
+
     private Log newLog(PartitionId partition, Records.Format format) {
         return new Log(
                 partition, this, index.newPartition(format.logId()), entries, format.storageId());
@@ -233,7 +279,7 @@ final class Bucket implements LogBucket {
 
     @Override
     public boolean isDirty() {
-        return writer.isDirty();
+        return writer.isDirty() || hasDroppedLog;
     }
 
     /// Begins a new segment, whose header has the state of all partitions.
@@ -261,6 +307,10 @@ final class Bucket implements LogBucket {
         syncedEnd = writer.writtenEnd();
         index.synced();
         entries.synced();
+        if (hasDroppedLog) {
+            hasDroppedLog = false;
+            segmentCompactor.drop(unusedLogIds());
+        }
     }
 
     @Override
@@ -392,6 +442,7 @@ final class Bucket implements LogBucket {
         syncedEnd = writer.writtenEnd();
         index.synced();
         watermarks.changed();
+        segmentCompactor.drop(unusedLogIds());
     }
 
     /// Saves the watermarks, although they were saved a moment ago.

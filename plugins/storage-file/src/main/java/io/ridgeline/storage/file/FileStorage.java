@@ -38,6 +38,10 @@ public final class FileStorage implements EventStorage {
     /// [StorageVerifier] reports the file as missing.
     static final int FORMAT_VERSION = 2;
 
+    /// The version from the first compacted segment on. Until then, older releases can read the
+    /// data.
+    static final int COMPACTED_FORMAT_VERSION = 3;
+
     private static final int VALUE_BYTES_MAX = 1 << 20;
     private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,64}");
 
@@ -151,11 +155,23 @@ public final class FileStorage implements EventStorage {
             }
             return;
         }
-        if (format.getInt(0) != FORMAT_VERSION) {
+        if (format.getInt(0) < FORMAT_VERSION || format.getInt(0) > COMPACTED_FORMAT_VERSION) {
             throw new StorageException(
                     Kind.UNKNOWN_VERSION,
-                    "the data has format version %d, but this version of Ridgeline reads only %d"
-                            .formatted(format.getInt(0), FORMAT_VERSION));
+                    "the data has format version %d, but this version of Ridgeline reads only %d to %d"
+                            .formatted(format.getInt(0), FORMAT_VERSION, COMPACTED_FORMAT_VERSION));
+        }
+    }
+
+    /// Raises the format version, since older releases would take compacted segments for damage.
+    /// Synchronized because all buckets share the file.
+    static synchronized void allowCompactedSegments(Disk disk) throws IOException {
+        ByteBuffer version = ByteBuffer.allocate(4).putInt(0, COMPACTED_FORMAT_VERSION);
+        if (version.equals(ChecksummedFile.read(disk, FORMAT))) {
+            // An earlier attempt may have failed at this point.
+            disk.syncFolder("");
+        } else {
+            ChecksummedFile.replace(disk, "", FORMAT, version);
         }
     }
 

@@ -12,6 +12,7 @@ import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.LogState;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
+import io.ridgeline.spi.storage.support.GuardedLogReader;
 import io.ridgeline.spi.storage.support.KnownDamage;
 import io.ridgeline.storage.file.index.BucketIndex;
 import io.ridgeline.storage.file.index.PartitionIndex;
@@ -35,6 +36,7 @@ final class Log implements PartitionLog {
     private final EntryReader entries;
     private final KnownDamage damage = new KnownDamage();
     private final FileLogReader reader;
+    private final GuardedLogReader sharedReader;
 
     private UUID storageId;
     private HardState hardState;
@@ -55,6 +57,7 @@ final class Log implements PartitionLog {
         this.storageId = storageId;
         this.hardState = HardState.initial(bucket.self());
         this.reader = new FileLogReader(bucket, partition, index, entries, damage);
+        this.sharedReader = new GuardedLogReader(partition, reader);
     }
 
     /// Makes the entries part of the bucket's index.
@@ -225,7 +228,13 @@ final class Log implements PartitionLog {
         bucket.checkWritable();
         Records.Format format = bucket.newFormat();
         bucket.put(this, Records.format(partition, format), true);
-        applyFormat(format);
+        sharedReader.runExclusively(() -> applyFormat(format));
+        bucket.logDropped();
+    }
+
+    /// Ends all queries, since the log is removed.
+    void removed() {
+        sharedReader.setRemoved();
     }
 
     void applyFormat(Records.Format format) {
@@ -302,7 +311,7 @@ final class Log implements PartitionLog {
 
     @Override
     public LogReader reader() {
-        return reader;
+        return sharedReader;
     }
 
     // Recovery.

@@ -5,12 +5,15 @@ import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
+import io.ridgeline.storage.file.manifest.DroppedLogs;
 import io.ridgeline.storage.file.segment.LogScan;
 import io.ridgeline.storage.file.segment.Records;
 import io.ridgeline.storage.file.segment.SegmentHeader;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -35,9 +38,13 @@ final class LogVerifier implements LogScan.Visitor {
     }
 
     private final String folder;
+    private final DroppedLogs dropped;
     private final List<String> notes;
     private final List<String> problems;
     private final SortedMap<PartitionId, PartitionState> states = new TreeMap<>();
+
+    /// The partitions whose current records belong to a dropped log.
+    private final Set<PartitionId> ignored = new HashSet<>();
 
     /// Whether records before the current one are missing, so that the states may be outdated.
     private boolean isAfterGap;
@@ -47,8 +54,9 @@ final class LogVerifier implements LogScan.Visitor {
 
     /// @param notes the list to which normal observations are added
     /// @param problems the list to which problems are added
-    LogVerifier(String folder, List<String> notes, List<String> problems) {
+    LogVerifier(String folder, DroppedLogs dropped, List<String> notes, List<String> problems) {
         this.folder = folder;
+        this.dropped = dropped;
         this.notes = notes;
         this.problems = problems;
     }
@@ -69,10 +77,22 @@ final class LogVerifier implements LogScan.Visitor {
         return states.computeIfAbsent(partition, PartitionState::new);
     }
 
+    private void beginLog(PartitionId partition, int logId) {
+        if (dropped.contains(logId)) {
+            ignored.add(partition);
+        } else {
+            ignored.remove(partition);
+        }
+    }
+
     @Override
     public void header(SegmentHeader header) {
         boolean isFirst = states.isEmpty();
         for (SegmentHeader.Partition partition : header.partitions()) {
+            beginLog(partition.partition(), partition.logId());
+            if (ignored.contains(partition.partition())) {
+                continue;
+            }
             PartitionState state = state(partition.partition());
             if (!isFirst && !isAfterGap) {
                 verifyHeader(header.number(), state, partition);
@@ -112,7 +132,14 @@ final class LogVerifier implements LogScan.Visitor {
         if (kind == Records.PADDING) {
             return;
         }
-        PartitionState state = state(Records.partition(bytes, at));
+        PartitionId partition = Records.partition(bytes, at);
+        if (kind == Records.FORMAT) {
+            beginLog(partition, Records.format(bytes, at).logId());
+        }
+        if (ignored.contains(partition)) {
+            return;
+        }
+        PartitionState state = state(partition);
         switch (kind) {
             case Records.HARD_STATE -> state.hardState = Records.hardState(bytes, at);
             case Records.TRUNCATE -> {

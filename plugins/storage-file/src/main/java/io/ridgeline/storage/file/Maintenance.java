@@ -10,29 +10,37 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// The background work of a bucket: it preallocates the next segment, and compacts the index. It
-/// has its own thread, except on a simulated disk, where the bucket's owner does the work.
+/// The background work of a bucket: it preallocates the next segment, and compacts the index and
+/// the segments. It has its own thread, except on a simulated disk, where the bucket's owner does
+/// the work.
 final class Maintenance implements AutoCloseable {
     /// The name of a file that makes the next start rebuild the index.
     static final String REBUILD_INDEX = "rebuild-index";
 
     private static final long RETRY_NANOS = 1_000_000_000;
+    private static final long PAUSE_NANOS_MAX = 100_000_000;
 
     private final BucketFolder folder;
     private final Disk disk;
     private final SegmentPreallocator preallocator;
     private final IndexCompactor compactor;
+    private final SegmentCompactor segmentCompactor;
     private volatile long retryAt;
     private volatile boolean isWaiting;
     private volatile boolean closed;
     private volatile boolean isIndexDamaged;
     private @Nullable Thread thread;
 
-    Maintenance(BucketFolder folder, SegmentPreallocator preallocator, IndexCompactor compactor) {
+    Maintenance(
+            BucketFolder folder,
+            SegmentPreallocator preallocator,
+            IndexCompactor compactor,
+            SegmentCompactor segmentCompactor) {
         this.folder = folder;
         this.disk = folder.disk();
         this.preallocator = preallocator;
         this.compactor = compactor;
+        this.segmentCompactor = segmentCompactor;
     }
 
     /// Does a piece of work, or wakes the thread that does it. Only for the bucket's owner.
@@ -45,7 +53,7 @@ final class Maintenance implements AutoCloseable {
         if (!disk.hasThreads()) {
             return work();
         }
-        if (preallocator.isDue() || compactor.isDue()) {
+        if (preallocator.isDue() || compactor.isDue() || segmentCompactor.isDue()) {
             wakeThread();
         }
         return false;
@@ -84,6 +92,24 @@ final class Maintenance implements AutoCloseable {
     }
 
     private boolean work() {
+        return prepareWrites() || compactSegments();
+    }
+
+    /// Compacts segments for about half of the time, and leaves the rest to the writer.
+    private boolean compactSegments() {
+        long startedAt = disk.nanoTime();
+        boolean hasWorked = segmentCompactor.step();
+        if (hasWorked && disk.hasThreads()) {
+            long now = disk.nanoTime();
+            long resumeAt = now + Math.min(now - startedAt, PAUSE_NANOS_MAX);
+            while (!closed && resumeAt - disk.nanoTime() > 0) {
+                LockSupport.parkNanos(this, resumeAt - disk.nanoTime());
+            }
+        }
+        return hasWorked;
+    }
+
+    private boolean prepareWrites() {
         try {
             return preallocator.step() || (!isIndexDamaged && compactor.step());
         } catch (IOException e) {
@@ -132,6 +158,7 @@ final class Maintenance implements AutoCloseable {
             }
         }
         compactor.close();
+        segmentCompactor.close();
         preallocator.close();
     }
 }

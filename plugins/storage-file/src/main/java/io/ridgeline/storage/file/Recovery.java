@@ -12,6 +12,7 @@ import io.ridgeline.storage.file.index.SpareTables;
 import io.ridgeline.storage.file.manifest.BucketFolder;
 import io.ridgeline.storage.file.manifest.EntryLocation;
 import io.ridgeline.storage.file.manifest.Manifest;
+import io.ridgeline.storage.file.segment.CompactedFile;
 import io.ridgeline.storage.file.segment.Location;
 import io.ridgeline.storage.file.segment.LogScan;
 import io.ridgeline.storage.file.segment.Records;
@@ -185,7 +186,9 @@ final class Recovery implements LogScan.Visitor {
                             + " run `ridgeline storage repair` to continue without them");
         }
         return new LogScan.Source(
-                segment.number(), segment.salt(), exists ? disk.openForReading(path) : null);
+                segment.number(),
+                segment.salt(),
+                exists ? CompactedFile.open(disk, path, segment.salt()) : null);
     }
 
     // Replay of the log.
@@ -194,6 +197,9 @@ final class Recovery implements LogScan.Visitor {
     public void header(SegmentHeader header) {
         bucket.reserveLogIds(header.nextLogId());
         for (SegmentHeader.Partition partition : header.partitions()) {
+            if (isDropped(partition.logId())) {
+                continue;
+            }
             @Nullable Log log = bucket.log(partition.partition());
             if (log == null || log.logId() != partition.logId()) {
                 Records.Format format =
@@ -205,6 +211,10 @@ final class Recovery implements LogScan.Visitor {
             log.replayHeader(partition);
         }
         lostState.endGap();
+    }
+
+    private boolean isDropped(int logId) {
+        return folder.manifest().dropped().contains(logId);
     }
 
     /// Loads the entries of a log that are not in the segments to read.
@@ -230,7 +240,7 @@ final class Recovery implements LogScan.Visitor {
         }
         @Nullable Log log = bucket.log(partition);
         if (log == null) {
-            // The beginning of the log is in a gap.
+            // The log was dropped, or its beginning is in a gap.
             return;
         }
         switch (kind) {
@@ -244,6 +254,9 @@ final class Recovery implements LogScan.Visitor {
     }
 
     private void format(PartitionId partition, Records.Format format) {
+        if (isDropped(format.logId())) {
+            return;
+        }
         @Nullable Log log = bucket.log(partition);
         if (log == null) {
             log = bucket.restoreLog(partition, format);
@@ -330,7 +343,7 @@ final class Recovery implements LogScan.Visitor {
                     }
                 };
         try {
-            if (lostState.isClean() && !end.isDamaged()) {
+            if (lostState.isClean() && !end.isDamaged() && rewriter.canContinueInPlace()) {
                 rewriter.continueInPlace(replay);
             } else {
                 rewriter.continueInNewSegment(

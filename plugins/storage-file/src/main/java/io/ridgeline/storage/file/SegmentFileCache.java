@@ -4,6 +4,7 @@ import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.disk.Mapping;
 import io.ridgeline.storage.file.manifest.Manifest;
+import io.ridgeline.storage.file.segment.CompactedFile;
 import io.ridgeline.storage.file.segment.Location;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -25,13 +26,19 @@ final class SegmentFileCache implements AutoCloseable {
 
     private static final class OpenFile {
         final DiskFile file;
+
+        /// Null unless the segment is compacted.
+        final @Nullable CompactedFile compacted;
+
         final Mapping mapping = new Mapping();
         @Nullable MemorySegment mapped;
         boolean hasMappingFailed;
+        boolean isReplaced;
         int users;
 
         OpenFile(DiskFile file) {
-            this.file = file;
+            this.compacted = file instanceof CompactedFile view ? view : null;
+            this.file = compacted == null ? file : compacted.stored();
         }
 
         void map() {
@@ -44,6 +51,12 @@ final class SegmentFileCache implements AutoCloseable {
         }
 
         int read(ByteBuffer to, int offset) throws IOException {
+            return compacted == null
+                    ? readStored(to, offset)
+                    : compacted.read(this::readStored, to, offset);
+        }
+
+        private int readStored(ByteBuffer to, long offset) throws IOException {
             MemorySegment source = mapped;
             if (source == null) {
                 return file.read(to, offset);
@@ -90,11 +103,34 @@ final class SegmentFileCache implements AutoCloseable {
     ///
     /// @return the number of bytes read
     int read(ByteBuffer to, long location) throws IOException {
-        OpenFile file = acquire(Location.segment(location));
-        try {
-            return file.read(to, Location.offset(location));
-        } finally {
-            release(file);
+        int start = to.position();
+        while (true) {
+            OpenFile file = acquire(Location.segment(location));
+            int count;
+            boolean isReplaced;
+            try {
+                count = file.read(to.position(start), Location.offset(location));
+            } finally {
+                isReplaced = release(file);
+            }
+            // After an interrupt, a file is opened again by its name, which may be the new file by
+            // now.
+            if (!isReplaced) {
+                return count;
+            }
+        }
+    }
+
+    /// Renames a compacted copy of a segment to the segment's name. The old file is closed, and its
+    /// space freed, when its last read ends.
+    synchronized void replace(Manifest.Segment segment, String copy) throws IOException {
+        disk.rename(copy, segment.path(folder));
+        @Nullable OpenFile old = files.remove(segment.number());
+        if (old != null) {
+            old.isReplaced = true;
+            if (old.users == 0) {
+                old.close();
+            }
         }
     }
 
@@ -121,7 +157,8 @@ final class SegmentFileCache implements AutoCloseable {
         if (segment == null) {
             throw new IOException("no segment " + number);
         }
-        OpenFile file = new OpenFile(disk.openForReading(segment.path(folder)));
+        OpenFile file =
+                new OpenFile(CompactedFile.open(disk, segment.path(folder), segment.salt()));
         closeUnused();
         files.put(number, file);
         return file;
@@ -139,11 +176,13 @@ final class SegmentFileCache implements AutoCloseable {
         }
     }
 
-    private synchronized void release(OpenFile file) {
+    /// {@return whether the file was replaced while it was in use}
+    private synchronized boolean release(OpenFile file) {
         file.users--;
-        if (closed && file.users == 0) {
+        if ((closed || file.isReplaced) && file.users == 0) {
             file.close();
         }
+        return file.isReplaced;
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.ridgeline.storage.file.index.SortedRun;
 import io.ridgeline.storage.file.index.SortedRunVerifier;
 import io.ridgeline.storage.file.manifest.EntryLocation;
 import io.ridgeline.storage.file.manifest.Manifest;
+import io.ridgeline.storage.file.segment.CompactedFile;
 import io.ridgeline.storage.file.segment.LogScan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -94,7 +95,7 @@ final class StorageVerifier {
         if (disk.exists(folder + "/" + Maintenance.REBUILD_INDEX)) {
             notes.add(folder + ": the next start rebuilds the index");
         }
-        LogVerifier log = new LogVerifier(folder, notes, problems);
+        LogVerifier log = new LogVerifier(folder, manifest.dropped(), notes, problems);
         verifyLog(folder, manifest, failure, log);
         partitions += log.partitions().size();
         entries += log.entries();
@@ -136,7 +137,7 @@ final class StorageVerifier {
                         new LogScan.Source(
                                 segment.number(),
                                 segment.salt(),
-                                exists ? disk.openForReading(path) : null));
+                                exists ? CompactedFile.open(disk, path, segment.salt()) : null));
             }
             LogScan.End end = new LogScan(sources, provenEnd, log).run();
             end.notes().forEach(note -> notes.add(folder + ": " + note));
@@ -186,6 +187,7 @@ final class StorageVerifier {
                             manifest.hashSeed(),
                             (logId, index, location, length) ->
                                     reader.read(null, logId, index, location, length),
+                            manifest.dropped()::contains,
                             problems);
             for (int number : manifest.runs()) {
                 try {

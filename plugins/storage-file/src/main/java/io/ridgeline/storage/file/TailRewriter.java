@@ -1,8 +1,10 @@
 package io.ridgeline.storage.file;
 
 import io.ridgeline.storage.file.disk.Disk;
+import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.manifest.BucketFolder;
 import io.ridgeline.storage.file.manifest.Manifest;
+import io.ridgeline.storage.file.segment.CompactedFile;
 import io.ridgeline.storage.file.segment.Location;
 import io.ridgeline.storage.file.segment.LogScan;
 import io.ridgeline.storage.file.segment.Records;
@@ -62,6 +64,19 @@ final class TailRewriter {
         return last == null
                 ? end.segment()
                 : Math.max(end.segment(), Location.segment(last.location()));
+    }
+
+    /// {@return false if the log ends in a compacted segment, because all later ones are lost}
+    boolean canContinueInPlace() throws IOException {
+        for (Manifest.Segment segment : folder.manifest().segments()) {
+            if (segment.number() == lastSegment()) {
+                try (DiskFile file =
+                        CompactedFile.open(disk, segment.path(folder.path()), segment.salt())) {
+                    return !(file instanceof CompactedFile);
+                }
+            }
+        }
+        return true;
     }
 
     void continueInPlace(RecordSink sink) throws IOException {

@@ -6,7 +6,7 @@
 /// ```
 /// lock, format                     lock of the process that uses the data, and format version
 /// values/                          small values of the runtime
-/// bucket-0/manifest                the segments and runs that are in use
+/// bucket-0/manifest                the segments and runs that are in use, and the dropped logs
 /// bucket-0/segment-…               the log
 /// bucket-0/run-…                   the index of confirmed entries
 /// bucket-0/watermarks-0, -1        how far the partitions are confirmed
@@ -20,6 +20,7 @@
 /// | read | `FileLogReader`, `EntryReader`, `SegmentFileCache`; the index in its own package |
 /// | start | `Recovery`, `LostStateDetector`, `TailRewriter`, `PlaceholderWriter` |
 /// | work in the background | `Maintenance`, `SegmentPreallocator`, `IndexCompactor` |
+/// | free the space of dropped logs | `SegmentCompactor`, `EntryEraser`, `CompactedFile` |
 /// | verify offline | `StorageVerifier`, `LogVerifier`, `SortedRunVerifier` |
 @NullMarked
 package io.ridgeline.storage.file;

@@ -2,6 +2,7 @@ package io.ridgeline.storage.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
 import io.ridgeline.storage.file.disk.SimulatedDisk.Fault;
@@ -48,11 +49,12 @@ class CrashProperties {
     }
 
     private static void failRepeatedly(long seed, Fault fault, boolean largeEvents) {
-        SplittableRandom random = new SplittableRandom(~seed);
         Workload workload = new Workload(seed);
-        if (largeEvents) {
-            workload.withLargeEvents();
-        }
+        failRepeatedly(seed, fault, largeEvents ? workload.withLargeEvents() : workload);
+    }
+
+    private static void failRepeatedly(long seed, Fault fault, Workload workload) {
+        SplittableRandom random = new SplittableRandom(~seed);
         for (int round = 0; round < 5; round++) {
             workload.disk.failAt(workload.disk.operations() + random.nextInt(120), fault);
             if (workload.run(250)) {
@@ -63,6 +65,45 @@ class CrashProperties {
                 workload.disk.cutPower();
             }
             workload.restartAndCheck(false);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Fault.class)
+    void syncedRecordsSurviveAFaultWhileLogsAreRemoved(Fault fault) {
+        forSeeds(seed -> {
+            Workload workload = new Workload(seed).withRemovals();
+            assertThat(workload.run(200)).isTrue();
+            failRepeatedly(seed, fault, workload);
+            workload.requestIndexRebuild();
+            workload.restartAndCheck(false);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Fault.class)
+    void spaceIsFreedDespiteAFaultAtEachDiskOperation(Fault fault) {
+        PartitionId partition = new PartitionId(1);
+        boolean hasFailed = true;
+        for (int operation = 0; hasFailed; operation++) {
+            Workload workload = new Workload(7).withLargeEvents();
+            workload.run(100);
+            workload.settle();
+            long bytesMax = workload.segmentBytes() - workload.entryBytes(partition) / 2;
+            workload.remove(partition);
+            long faultAt = workload.disk.operations() + operation;
+            workload.disk.failAt(faultAt, fault);
+            try {
+                workload.settle();
+            } catch (SimulatedDisk.ProcessEnded e) {
+                // The next process continues.
+            }
+            hasFailed = workload.disk.operations() > faultAt;
+            workload.restartAndCheck(false);
+            workload.settle();
+            assertThat(workload.segmentBytes())
+                    .as("fault at operation %d", operation)
+                    .isLessThan(bytesMax);
         }
     }
 
@@ -103,8 +144,16 @@ class CrashProperties {
         forSeeds(CrashProperties::damageRepeatedly);
     }
 
+    @Test
+    void damageIsFoundWhileLogsAreRemoved() {
+        forSeeds(seed -> damageRepeatedly(new Workload(seed).withRemovals()));
+    }
+
     private static void damageRepeatedly(long seed) {
-        Workload workload = new Workload(seed);
+        damageRepeatedly(new Workload(seed));
+    }
+
+    private static void damageRepeatedly(Workload workload) {
         for (int round = 0; round < 4; round++) {
             assertThat(workload.run(150)).isTrue();
             workload.damage();

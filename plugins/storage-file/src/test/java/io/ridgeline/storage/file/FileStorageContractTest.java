@@ -3,7 +3,9 @@ package io.ridgeline.storage.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.spi.storage.EventStorageProvider;
+import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.tck.DurableStorageContract;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -75,5 +77,18 @@ class FileStorageContractTest extends DurableStorageContract {
         for (Path path : all) {
             Files.delete(path);
         }
+    }
+
+    @Override
+    protected long usedBytes(Path dataFolder, LogBucket bucket) {
+        return bytes(dataFolder.toFile());
+    }
+
+    /// Unlike a walk, this tolerates files that are deleted meanwhile.
+    private static long bytes(File file) {
+        File[] children = file.listFiles();
+        return children == null
+                ? file.length()
+                : Stream.of(children).mapToLong(FileStorageContractTest::bytes).sum();
     }
 }

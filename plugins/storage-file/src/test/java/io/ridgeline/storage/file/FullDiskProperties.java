@@ -2,6 +2,7 @@ package io.ridgeline.storage.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.spi.PartitionId;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
 import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
@@ -95,6 +96,28 @@ class FullDiskProperties {
                 endProcess(workload, random);
                 workload.restartAndCheck(false);
             }
+        });
+    }
+
+    @Test
+    void aLogIsRemovedOnAFullDiskAndFreedOnceASegmentFits() {
+        forSeeds(seed -> {
+            PartitionId partition = new PartitionId(1);
+            Workload workload = new Workload(seed).withLargeEvents();
+            workload.run(60);
+            workload.disk.capacity(workload.disk.usedBytes() + 2 * FREE_BYTES);
+            workload.fillDisk();
+            workload.disk.capacity(workload.disk.usedBytes());
+            long removedBytes = workload.entryBytes(partition);
+            workload.remove(partition);
+            workload.settle();
+            endProcess(workload, new SplittableRandom(~seed));
+            workload.restartAndCheck(false);
+
+            workload.disk.capacity(workload.disk.usedBytes() + (80 << 10));
+            workload.settle();
+            assertThat(workload.fillDisk()).isGreaterThan(removedBytes * 3 / 4);
+            workload.restartAndCheck(false);
         });
     }
 }

@@ -78,6 +78,7 @@ final class Workload {
     private boolean hasDamage;
     private boolean wasRecoveryInterrupted;
     private int payloadMax = 60;
+    private boolean hasRemovals;
 
     Workload(long seed) {
         this(seed, -1, SimulatedDisk.Fault.ERROR);
@@ -110,6 +111,43 @@ final class Workload {
     Workload withLargeEvents() {
         payloadMax = 6000;
         return this;
+    }
+
+    /// Removes logs from time to time, and makes one partition a system partition.
+    Workload withRemovals() {
+        hasRemovals = true;
+        return withLargeEvents();
+    }
+
+    /// Removes the log of a partition.
+    void remove(PartitionId partition) {
+        Model model = known(partition);
+        // The removal may be durable although it fails.
+        model.snapshots.add(absent());
+        bucket.remove(partition);
+        models.remove(partition);
+    }
+
+    /// Syncs, and does all background work.
+    void settle() {
+        sync();
+        disk.advance(60_000_000_000L);
+        while (bucket.maintain()) {
+            // The call itself does the work.
+        }
+    }
+
+    /// {@return the size of all segments}
+    long segmentBytes() {
+        return disk.paths().stream()
+                .filter(path -> path.contains("segment-"))
+                .mapToLong(disk::length)
+                .sum();
+    }
+
+    /// {@return the size of the entries of a partition}
+    long entryBytes(PartitionId partition) {
+        return known(partition).entries.stream().mapToLong(Entry::lengthBytes).sum();
     }
 
     private FileStorage open() {
@@ -153,7 +191,9 @@ final class Workload {
     }
 
     private void doOperation() {
-        PartitionId partition = new PartitionId(random.nextInt(3));
+        int number = random.nextInt(3);
+        PartitionId partition =
+                new PartitionId(hasRemovals && number == 2 ? Integer.MIN_VALUE : number);
         PartitionLog log = bucket.open(partition);
         Model model = models.get(partition);
         if (model == null) {
@@ -161,6 +201,14 @@ final class Workload {
             model.snapshots.add(absent());
             models.put(partition, model);
             model.takeSnapshot();
+        }
+        if (hasRemovals && random.nextInt(15) == 0) {
+            if (number > 0 && random.nextInt(3) == 0) {
+                remove(partition);
+            } else {
+                settle();
+            }
+            return;
         }
         switch (random.nextInt(22)) {
             case 0, 1, 2, 3, 4, 5, 6 -> append(log, partition, model);
@@ -564,7 +612,7 @@ final class Workload {
     }
 
     /// Does the same as a query that finds a damaged index.
-    private void requestIndexRebuild() {
+    void requestIndexRebuild() {
         try (DiskFile marker = disk.open("bucket-0/" + Maintenance.REBUILD_INDEX, true)) {
             marker.sync();
             disk.syncFolder("bucket-0");

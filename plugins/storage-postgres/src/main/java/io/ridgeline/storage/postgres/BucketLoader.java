@@ -67,7 +67,11 @@ final class BucketLoader {
         Claim claim = database.untilDone(this::claim);
         bucket.load(claim.syncs(), claim.lineage());
         for (Replica replica : database.query(this::replicas)) {
-            load(replica, claim);
+            if (replica.indexed().index() < 0) {
+                bucket.addRemoved(replica.partition());
+            } else {
+                load(replica, claim);
+            }
         }
         // What was decided must survive the next start.
         bucket.sync();

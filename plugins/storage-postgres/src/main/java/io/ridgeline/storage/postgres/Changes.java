@@ -41,7 +41,17 @@ final class Changes {
     private final Map<PartitionId, Long> truncations = new TreeMap<>();
     private final Map<PartitionId, Replica> replicas = new TreeMap<>();
     private final List<PartitionId> formatted = new ArrayList<>();
+    private final List<PartitionId> removed = new ArrayList<>();
     private final List<Appended> appended = new ArrayList<>();
+
+    void remove(PartitionId partition) {
+        removed.add(partition);
+    }
+
+    /// {@return whether a log is removed or formatted}
+    boolean dropsLogs() {
+        return !removed.isEmpty() || !formatted.isEmpty();
+    }
 
     void format(PartitionId partition) {
         formatted.add(partition);
@@ -62,15 +72,19 @@ final class Changes {
 
     /// {@return whether rows of the table `replica` change}
     boolean changesReplicas() {
-        return !replicas.isEmpty() || !formatted.isEmpty();
+        return !replicas.isEmpty() || dropsLogs();
     }
 
     /// Adds the statements that write the changes.
     void addTo(SqlBatch batch, int bucket) throws SQLException {
+        for (PartitionId partition : removed) {
+            batch.add("UPDATE replica SET indexed = -1 WHERE partition = ?", partition.value());
+        }
         for (PartitionId partition : formatted) {
+            // First, since the SpaceReclaimer locks the rows in this order.
+            batch.add("UPDATE replica SET indexed = 0 WHERE partition = ?", partition.value());
             batch.add("DELETE FROM event WHERE partition = ?", partition.value());
             batch.add("DELETE FROM entry WHERE partition = ?", partition.value());
-            batch.add("UPDATE replica SET indexed = 0 WHERE partition = ?", partition.value());
         }
         truncations.forEach((partition, lastIndex) ->
                 batch.add(

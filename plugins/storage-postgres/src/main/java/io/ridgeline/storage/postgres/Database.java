@@ -23,6 +23,8 @@ final class Database {
     /// How long a reader waits for a database that does not answer.
     private static final long READ_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
+    private static final int LONG_RUNNING_MILLIS_MAX = 3_600_000;
+
     private final DataSource connections;
 
     /// The only connection if all changes are to be discarded.
@@ -104,6 +106,22 @@ final class Database {
     /// @throws StorageException of kind `CLOSED` once the storage is closed
     <T> T untilDone(Work<T> work) {
         return repeat(() -> attempt(work), Long.MAX_VALUE);
+    }
+
+    /// {@return the same work with a longer network timeout, since its duration depends on the size
+    /// of a table; otherwise it could time out and be repeated forever}
+    static <T> Work<T> longRunning(Work<T> work) {
+        return connection -> {
+            int usual = connection.getNetworkTimeout();
+            connection.setNetworkTimeout(Runnable::run, LONG_RUNNING_MILLIS_MAX);
+            try {
+                return work.run(connection);
+            } finally {
+                if (!connection.isClosed()) {
+                    connection.setNetworkTimeout(Runnable::run, usual);
+                }
+            }
+        };
     }
 
     /// Statements without a result.

@@ -54,11 +54,17 @@ final class PostgresBucket implements LogBucket {
     private final long run;
     private final PrefetchedLookups prefetched;
     private final EventWriter eventWriter;
+    private final SpaceReclaimer reclaimer;
     private final Map<PartitionId, PostgresLog> logs = new ConcurrentSkipListMap<>();
     private final Set<PostgresLog> changedLogs = new LinkedHashSet<>();
 
     /// The logs with confirmed entries whose events are not in the table `event` yet.
     private final Set<PostgresLog> confirmedLogs = new LinkedHashSet<>();
+
+    /// The partitions without a log, of which the database may still have rows.
+    private final Set<PartitionId> removed = new TreeSet<>();
+
+    private final Set<PartitionId> unsyncedRemovals = new TreeSet<>();
 
     private long syncs;
 
@@ -79,6 +85,7 @@ final class PostgresBucket implements LogBucket {
         this.run = run;
         prefetched = new PrefetchedLookups(database);
         eventWriter = new EventWriter(database, run);
+        reclaimer = new SpaceReclaimer(database, number);
     }
 
     // Used by the logs.
@@ -132,6 +139,12 @@ final class PostgresBucket implements LogBucket {
         return log;
     }
 
+    /// Adds a removed log whose rows are not all deleted yet.
+    void addRemoved(PartitionId partition) {
+        removed.add(partition);
+        reclaimer.request();
+    }
+
     // The contract.
 
     @Override
@@ -149,7 +162,24 @@ final class PostgresBucket implements LogBucket {
         HardState initial = HardState.initial(self);
         PostgresLog log = add(partition, UUID.randomUUID(), initial);
         log.saveHardState(initial);
+        if (removed.remove(partition)) {
+            log.format();
+        }
         return log;
+    }
+
+    @Override
+    public void remove(PartitionId partition) {
+        requireWritable();
+        awaitEvents();
+        PostgresLog log = logs.remove(partition);
+        if (log != null) {
+            log.removed();
+            changedLogs.remove(log);
+            confirmedLogs.remove(log);
+            removed.add(partition);
+            unsyncedRemovals.add(partition);
+        }
     }
 
     @Override
@@ -159,16 +189,17 @@ final class PostgresBucket implements LogBucket {
 
     @Override
     public boolean isDirty() {
-        return !changedLogs.isEmpty();
+        return !changedLogs.isEmpty() || !unsyncedRemovals.isEmpty();
     }
 
     @Override
     public void sync() {
         requireWritable();
-        if (changedLogs.isEmpty()) {
+        if (!isDirty()) {
             return;
         }
         Changes changes = new Changes();
+        unsyncedRemovals.forEach(changes::remove);
         changedLogs.forEach(log -> log.addChanges(changes));
         limitMemory();
         // Two transactions must not change the same rows of the table replica.
@@ -179,10 +210,14 @@ final class PostgresBucket implements LogBucket {
         stopOnFailure(() -> write(changes));
         changedLogs.forEach(PostgresLog::synced);
         changedLogs.clear();
+        unsyncedRemovals.clear();
+        if (changes.dropsLogs()) {
+            reclaimer.request();
+        }
         prefetched.clear();
     }
 
-    /// Writes the events of confirmed entries, unless a sync has done so.
+    /// Writes the events of confirmed entries, unless a sync has done so, and frees space.
     @Override
     public boolean maintain() {
         if (closed || failure != null) {
@@ -190,7 +225,7 @@ final class PostgresBucket implements LogBucket {
         }
         finishEvents(false);
         startEvents(0);
-        return eventWrite != null;
+        return reclaimer.start() || eventWrite != null;
     }
 
     /// Writes events of confirmed entries in the background, unless it is being done.
@@ -275,7 +310,11 @@ final class PostgresBucket implements LogBucket {
                     SqlBatch batch = new SqlBatch(connection);
                     batch.add(COUNT_SYNC, lineage, number, run, syncs);
                     changes.addTo(batch, number);
-                    if (batch.execute() == 0) {
+                    int counted =
+                            changes.dropsLogs()
+                                    ? Database.longRunning(_ -> batch.execute()).run(connection)
+                                    : batch.execute();
+                    if (counted == 0) {
                         throw new IllegalStateException(
                                 "bucket %d has %d syncs instead of %d"
                                         .formatted(number, storedSyncs(connection), syncs));

@@ -13,6 +13,7 @@ import io.ridgeline.spi.storage.LogState;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StorageException.Kind;
+import io.ridgeline.spi.storage.support.GuardedLogReader;
 import io.ridgeline.spi.storage.support.KnownDamage;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,7 @@ final class PostgresLog implements PartitionLog {
     /// Waits for the database; only for the owner of the bucket.
     private final PostgresLogReader patientReader;
 
-    private final PostgresLogReader reader;
+    private final GuardedLogReader reader;
     private final StoredEpochs storedEpochs;
 
     private UUID storageId;
@@ -60,7 +61,10 @@ final class PostgresLog implements PartitionLog {
         recent = new RecentEntries();
         Database database = bucket.database();
         patientReader = new PostgresLogReader(partition, recent, damage, database::query);
-        reader = new PostgresLogReader(partition, recent, damage, database::read);
+        reader =
+                new GuardedLogReader(
+                        partition,
+                        new PostgresLogReader(partition, recent, damage, database::read));
         storedEpochs = new StoredEpochs(partition, database);
     }
 
@@ -206,7 +210,7 @@ final class PostgresLog implements PartitionLog {
         bucket.awaitEvents();
         storageId = UUID.randomUUID();
         hardState = HardState.initial(bucket.self());
-        load(LogPosition.NONE, 0);
+        reader.runExclusively(() -> load(LogPosition.NONE, 0));
         storedEpochs.clear();
         damage.clear();
         isReplicaChanged = true;
@@ -353,6 +357,11 @@ final class PostgresLog implements PartitionLog {
     /// {@return whether the table `event` has the events of all confirmed entries}
     boolean isIndexed() {
         return indexedIndex >= watermark.index();
+    }
+
+    /// Ends all queries, since the log is removed.
+    void removed() {
+        reader.setRemoved();
     }
 
     void synced() {

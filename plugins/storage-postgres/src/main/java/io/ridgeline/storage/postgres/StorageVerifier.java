@@ -53,7 +53,8 @@ final class StorageVerifier {
         try (Statement statement = connection.createStatement();
                 ResultSet rows =
                         statement.executeQuery(
-                                "SELECT partition, indexed FROM replica ORDER BY partition")) {
+                                "SELECT partition, indexed FROM replica WHERE indexed >= 0"
+                                        + " ORDER BY partition")) {
             while (rows.next()) {
                 partitions++;
                 verifyLog(new PartitionId(rows.getInt(1)), rows.getLong(2));

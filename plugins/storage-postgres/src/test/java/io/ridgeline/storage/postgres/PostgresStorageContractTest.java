@@ -3,6 +3,7 @@ package io.ridgeline.storage.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.spi.storage.EventStorageProvider;
+import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.tck.DurableStorageContract;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -45,5 +46,21 @@ class PostgresStorageContractTest extends DurableStorageContract {
     @Override
     protected void deleteAll(Path dataFolder) throws SQLException {
         TestDatabase.execute(settings, "DROP SCHEMA " + settings.get("schema") + " CASCADE");
+    }
+
+    /// {@return the size of the tables, without the space that PostgreSQL has released for new
+    /// rows}
+    @Override
+    protected long usedBytes(Path dataFolder, LogBucket bucket) throws SQLException {
+        TestDatabase.execute(
+                settings, "CREATE EXTENSION IF NOT EXISTS pg_freespacemap SCHEMA public");
+        return Long.parseLong(
+                TestDatabase.query(
+                        settings,
+                        """
+                        SELECT sum(pg_relation_size(name)
+                          - (SELECT coalesce(sum(avail), 0) FROM public.pg_freespace(name)))
+                        FROM unnest('{entry,event}'::regclass[]) AS name
+                        """));
     }
 }

@@ -416,7 +416,7 @@ public final class SimulatedDisk implements Disk {
         public int read(ByteBuffer to, long offset) {
             check();
             int count = Math.clamp(inode.bytes.length - offset, 0, to.remaining());
-            to.put(inode.bytes, (int) offset, count);
+            to.put(inode.bytes, (int) Math.min(offset, inode.bytes.length), count);
             return count;
         }
 

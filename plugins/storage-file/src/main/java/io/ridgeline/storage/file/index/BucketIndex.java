@@ -70,6 +70,16 @@ public final class BucketIndex implements AutoCloseable {
         }
     }
 
+    /// Removes the index of a partition, which nobody may query any more.
+    public void remove(PartitionId partition) {
+        synchronized (lock) {
+            PartitionIndex removed = partitions.remove(partition);
+            if (removed != null) {
+                removeAfter(removed.logId(), 0);
+            }
+        }
+    }
+
     /// {@return the cache of the latest stream versions; only for the bucket's owner}
     StreamVersionCache streamVersions() {
         return streamVersions;

@@ -123,7 +123,8 @@ public final class IndexCompactor implements AutoCloseable {
                                     : Math.max(segment, current.scanFrom()),
                             Math.max(provenEnd, current.provenEnd()),
                             unflushed == null ? current.unflushed() : unflushed,
-                            repairs.get());
+                            repairs.get(),
+                            current.dropped());
                 });
         index.endFlush(flush, run);
         return true;

@@ -6,6 +6,7 @@ import io.ridgeline.spi.storage.EntryKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Compares sorted runs with the entries that they index. Not thread-safe.
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class SortedRunVerifier {
     private final Hashes hashes;
     private final EntrySource source;
+    private final IntPredicate isDropped;
     private final List<String> problems;
     private final Map<Integer, Long> lastIndexes = new HashMap<>();
 
@@ -37,8 +39,12 @@ public final class SortedRunVerifier {
     }
 
     /// @param hashSeed the seed of the bucket's indexes
+    /// @param isDropped tests whether the log with an id was dropped, so that its entries may be
+    ///   gone
     /// @param problems the list to which problems are added
-    public SortedRunVerifier(long hashSeed, EntrySource source, List<String> problems) {
+    public SortedRunVerifier(
+            long hashSeed, EntrySource source, IntPredicate isDropped, List<String> problems) {
+        this.isDropped = isDropped;
         this.hashes = new Hashes(hashSeed);
         this.source = source;
         this.problems = problems;
@@ -47,8 +53,12 @@ public final class SortedRunVerifier {
     /// Verifies a run. Older runs come first.
     public void verify(SortedRun run) {
         try {
+            List<EntryTable.Range> ranges =
+                    run.entries.ranges().stream()
+                            .filter(range -> !isDropped.test(range.logId()))
+                            .toList();
             Checksum expected = new Checksum();
-            for (EntryTable.Range range : run.entries.ranges()) {
+            for (EntryTable.Range range : ranges) {
                 verifyEntries(run, range, expected);
             }
             Checksum found = new Checksum();
@@ -56,7 +66,7 @@ public final class SortedRunVerifier {
                 addRows(run, kind, found);
             }
             if (found.sum != expected.sum) {
-                for (EntryTable.Range range : run.entries.ranges()) {
+                for (EntryTable.Range range : ranges) {
                     lookUpEntries(run, range);
                 }
             }

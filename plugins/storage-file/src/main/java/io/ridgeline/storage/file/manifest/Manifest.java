@@ -16,6 +16,7 @@ import java.util.List;
 /// @param provenEnd every batch that begins before this location is known to be durable
 /// @param unflushed entries in segments before `scanFrom` that are in no run
 /// @param repairs new locations of entries whose first location is damaged
+/// @param dropped the logs that were removed or formatted
 public record Manifest(
         long hashSeed,
         List<Segment> segments,
@@ -24,7 +25,8 @@ public record Manifest(
         long scanFrom,
         long provenEnd,
         List<EntryLocation> unflushed,
-        List<EntryLocation> repairs) {
+        List<EntryLocation> repairs,
+        DroppedLogs dropped) {
     /// The name of the file.
     public static final String NAME = "manifest";
 
@@ -54,40 +56,74 @@ public record Manifest(
 
     /// {@return a manifest without runs that lists these segments}
     static Manifest ofSegments(long hashSeed, List<Segment> segments) {
-        return new Manifest(hashSeed, segments, List.of(), 1, 1, 0, List.of(), List.of());
+        return new Manifest(
+                hashSeed, segments, List.of(), 1, 1, 0, List.of(), List.of(), DroppedLogs.NONE);
     }
 
     /// {@return a copy with other segments}
     public Manifest withSegments(List<Segment> newSegments) {
         return new Manifest(
-                hashSeed, newSegments, runs, nextRun, scanFrom, provenEnd, unflushed, repairs);
+                hashSeed,
+                newSegments,
+                runs,
+                nextRun,
+                scanFrom,
+                provenEnd,
+                unflushed,
+                repairs,
+                dropped);
     }
 
     /// {@return a copy with other runs}
     public Manifest withRuns(List<Integer> newRuns) {
         return new Manifest(
-                hashSeed, segments, newRuns, nextRun, scanFrom, provenEnd, unflushed, repairs);
+                hashSeed, segments, newRuns, nextRun, scanFrom, provenEnd, unflushed, repairs,
+                dropped);
     }
 
     /// {@return a copy without runs, so that recovery reads all segments and rebuilds the index}
     public Manifest withoutRuns() {
         return new Manifest(
-                hashSeed, segments, List.of(), nextRun, 1, provenEnd, List.of(), repairs);
+                hashSeed, segments, List.of(), nextRun, 1, provenEnd, List.of(), repairs, dropped);
     }
 
     /// {@return a copy with another number for the next run}
     public Manifest withNextRun(int newNextRun) {
         return new Manifest(
-                hashSeed, segments, runs, newNextRun, scanFrom, provenEnd, unflushed, repairs);
+                hashSeed,
+                segments,
+                runs,
+                newNextRun,
+                scanFrom,
+                provenEnd,
+                unflushed,
+                repairs,
+                dropped);
+    }
+
+    /// {@return a copy with other dropped logs}
+    public Manifest withDropped(DroppedLogs newDropped) {
+        return new Manifest(
+                hashSeed,
+                segments,
+                runs,
+                nextRun,
+                scanFrom,
+                provenEnd,
+                unflushed,
+                repairs,
+                newDropped);
     }
 
     ByteBuffer encode() {
+        ByteBuffer droppedLogs = dropped.encode();
         ByteBuffer out =
                 ByteBuffer.allocate(
                         FIXED_BYTES
                                 + segments.size() * 2 * Long.BYTES
                                 + runs.size() * Integer.BYTES
-                                + (unflushed.size() + repairs.size()) * LOCATION_BYTES);
+                                + (unflushed.size() + repairs.size()) * LOCATION_BYTES
+                                + droppedLogs.remaining());
         out.putLong(hashSeed).putInt(nextRun).putLong(scanFrom).putLong(provenEnd);
         out.putInt(segments.size());
         for (Segment segment : segments) {
@@ -97,7 +133,7 @@ public record Manifest(
         runs.forEach(out::putInt);
         putLocations(out, unflushed);
         putLocations(out, repairs);
-        return out.flip();
+        return out.put(droppedLogs).flip();
     }
 
     private static void putLocations(ByteBuffer out, List<EntryLocation> locations) {
@@ -125,8 +161,10 @@ public record Manifest(
         }
         List<EntryLocation> unflushed = getLocations(in);
         List<EntryLocation> repairs = getLocations(in);
+        DroppedLogs dropped = DroppedLogs.decode(in);
         return new Manifest(
-                hashSeed, segments, runs, nextRun, scanFrom, provenEnd, unflushed, repairs);
+                hashSeed, segments, runs, nextRun, scanFrom, provenEnd, unflushed, repairs,
+                dropped);
     }
 
     private static List<EntryLocation> getLocations(ByteBuffer in) {

@@ -13,6 +13,6 @@ import org.hibernate.annotations.Immutable;
 public class Replica extends PanacheEntityBase {
     @Id public int partition;
 
-    /// The last entry whose events the view `events` shows.
+    /// The last entry whose events the view `events` shows; −1 if the replica was removed.
     public long indexed;
 }

@@ -34,7 +34,7 @@ final class StorageCheck implements HealthCheck {
         return response.up()
                 .withData("node", owner.node)
                 .withData("since", owner.openedAt.toString())
-                .withData("partitions", Replica.count())
+                .withData("partitions", Replica.count("indexed >= 0"))
                 .build();
     }
 

@@ -1,0 +1,86 @@
+package io.ridgeline.spi.storage.support;
+
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EventLocation;
+import io.ridgeline.spi.storage.LogReader;
+import io.ridgeline.spi.storage.StorageException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.locks.StampedLock;
+import java.util.function.Supplier;
+
+/// Keeps the queries of a log apart from its formatting and its removal, so that no query sees a
+/// part of a log that is gone. Any thread may call it.
+public final class GuardedLogReader implements LogReader {
+    private final PartitionId partition;
+    private final LogReader reader;
+    private final StampedLock lock = new StampedLock();
+    private boolean isRemoved;
+
+    /// @param reader answers the queries
+    public GuardedLogReader(PartitionId partition, LogReader reader) {
+        this.partition = partition;
+        this.reader = reader;
+    }
+
+    /// Waits for the running queries, and runs a change while new ones wait. The change must not
+    /// use this reader.
+    public void runExclusively(Runnable change) {
+        long stamp = lock.writeLock();
+        try {
+            change.run();
+        } finally {
+            lock.unlockWrite(stamp);
+        }
+    }
+
+    /// Waits for the running queries. Later ones throw [StorageException] of kind `REMOVED`.
+    public void setRemoved() {
+        runExclusively(() -> isRemoved = true);
+    }
+
+    private <T> T query(Supplier<T> query) {
+        long stamp = lock.readLock();
+        try {
+            if (isRemoved) {
+                throw new StorageException(
+                        StorageException.Kind.REMOVED,
+                        "partition " + partition + " was removed from this node; ask another node");
+            }
+            return query.get();
+        } finally {
+            lock.unlockRead(stamp);
+        }
+    }
+
+    @Override
+    public List<Entry> entries(long firstIndex, long lastIndex, int bytesMax) {
+        return query(() -> reader.entries(firstIndex, lastIndex, bytesMax));
+    }
+
+    @Override
+    public List<Entry> transactions(
+            long sequence, Direction direction, long lastIndex, int bytesMax) {
+        return query(() -> reader.transactions(sequence, direction, lastIndex, bytesMax));
+    }
+
+    @Override
+    public List<Entry> stream(
+            StreamKey stream, long version, Direction direction, long lastIndex, int bytesMax) {
+        return query(() -> reader.stream(stream, version, direction, lastIndex, bytesMax));
+    }
+
+    @Override
+    public Optional<EventLocation> event(String partitionKey, UUID id, long lastIndex) {
+        return query(() -> reader.event(partitionKey, id, lastIndex));
+    }
+
+    @Override
+    public Optional<EventLocation> event(UUID id, long lastIndex) {
+        return query(() -> reader.event(id, lastIndex));
+    }
+}
