@@ -2,9 +2,10 @@ package io.ridgeline.engine;
 
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.storage.LogPosition;
 import java.util.function.Consumer;
 
-/// A command of an operator, or of automatic balancing, to the coordinator of a partition.
+/// A command of an operator, to the coordinator of a partition unless it says otherwise.
 public sealed interface AdminCommand {
 
     /// {@return the partition}
@@ -38,5 +39,50 @@ public sealed interface AdminCommand {
     /// Lets the log use the newest version. Afterwards, no member can go back to an earlier
     /// release.
     record FinishUpgrade(PartitionId partition, Consumer<CommandResult> reply)
+            implements AdminCommand {}
+
+    /// Takes a replica out of service or brings it back, by a configuration entry.
+    ///
+    /// @param dryRun whether to check the command without executing it
+    record ChangeReplica(
+            PartitionId partition,
+            NodeId node,
+            Action action,
+            boolean dryRun,
+            Consumer<CommandResult> reply)
+            implements AdminCommand {
+        /// The change.
+        public enum Action {
+            /// The replica stops voting and serving reads.
+            DRAIN,
+            /// A drained replica is readmitted once it has caught up.
+            RETURN,
+            /// The replica deletes its data, and copies the log anew.
+            REBUILD
+        }
+    }
+
+    /// Lets the replica on this node catch up at once, and without a rate limit.
+    record SyncReplica(PartitionId partition, Consumer<CommandResult> reply)
+            implements AdminCommand {}
+
+    /// Continues a partition that has lost its quorum for good, with the log on this node alone.
+    ///
+    /// @param expectedLast the end of this log, as the operator has seen it
+    /// @param timeMillis the time for the record, in milliseconds since 1970
+    /// @param dryRun whether to check the command without executing it
+    record Recover(
+            PartitionId partition,
+            LogPosition expectedLast,
+            long timeMillis,
+            String reason,
+            boolean dryRun,
+            Consumer<CommandResult> reply)
+            implements AdminCommand {}
+
+    /// Deletes the fenced replica on this node, so that it can join the recovered partition.
+    ///
+    /// @param expectedLast the end of this log, up to which the operator has exported it
+    record Rejoin(PartitionId partition, LogPosition expectedLast, Consumer<CommandResult> reply)
             implements AdminCommand {}
 }

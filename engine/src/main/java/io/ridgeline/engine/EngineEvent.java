@@ -2,6 +2,7 @@ package io.ridgeline.engine;
 
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.quorum.Quorum;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -81,8 +82,23 @@ public sealed interface EngineEvent {
     /// The log names other members from now on.
     record MembersChanged(PartitionId partition, List<NodeId> members) implements EngineEvent {}
 
-    /// The replica on this node was removed, since the partition is on other nodes now.
+    /// The replica on this node was deleted: the partition has moved, or it is copied anew.
     record ReplicaRemoved(PartitionId partition) implements EngineEvent {}
+
+    /// An operator has taken a replica out of service, or brought it back.
+    record ReplicaChanged(
+            PartitionId partition, NodeId replica, AdminCommand.ChangeReplica.Action action)
+            implements EngineEvent {}
+
+    /// Smaller quorums are confirmed, because members are silent.
+    record QuorumAdapted(PartitionId partition, Quorum quorum, List<NodeId> silent)
+            implements EngineEvent {}
+
+    /// An operator has begun a new history with the replica on this node.
+    record Recovered(PartitionId partition, Fork fork) implements EngineEvent {}
+
+    /// The replica on this node has stopped, because the partition was recovered without it.
+    record Fenced(PartitionId partition) implements EngineEvent {}
 
     /// The replica on this node has lost its memory.
     record BecameBlank(PartitionId partition, String reason) implements EngineEvent {}

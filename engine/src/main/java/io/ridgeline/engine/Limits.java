@@ -21,6 +21,8 @@ package io.ridgeline.engine;
 ///   over
 /// @param epochStepMax an epoch that is further above the promised one is refused as a bug or
 ///   attack
+/// @param copyBytesPerSecondMax the rate at which the shard copies logs for replicas that do not
+///   vote yet
 /// @param memory the memory for all partitions of the shard together
 public record Limits(
         int pendingEntriesMax,
@@ -39,6 +41,7 @@ public record Limits(
         int hopsMax,
         long behindEntriesMax,
         long epochStepMax,
+        long copyBytesPerSecondMax,
         MemoryShares memory) {
 
     /// Limits that suit a node with 256 MB of heap.
@@ -60,5 +63,6 @@ public record Limits(
                     3,
                     50_000,
                     1L << 32,
+                    64L << 20,
                     MemoryShares.DEFAULT);
 }

@@ -12,13 +12,14 @@ import org.jspecify.annotations.Nullable;
 /// @param voter whether the replica here votes, and will after any restart. If not, its disk counts
 ///   as lost
 /// @param lastSequence the last confirmed sequence; −1 if there is none
-/// @param write the write quorum W in the log; 0 before the first configuration entry
-/// @param takeover the takeover quorum T in the log
+/// @param nextSequence the number of events in the log, confirmed or not
 /// @param logVersion the version that the log uses; 0 before the first configuration entry
 /// @param pendingWrites the number of writes that are ordered here but not confirmed
 /// @param damagedEntries the number of entries that wait for repair
 /// @param replicas the members that the log names, sorted; at the coordinator, also the learners
 /// @param stopReason empty unless the role is [Role#STOPPED]
+/// @param forks the last-resort recoveries, oldest first
+/// @param fenced whether the replica has stopped because the partition was recovered without it
 public record PartitionStatus(
         PartitionId partition,
         Role role,
@@ -31,13 +32,15 @@ public record PartitionStatus(
         long durableIndex,
         LogPosition watermark,
         long lastSequence,
-        int write,
-        int takeover,
+        long nextSequence,
+        QuorumInUse quorum,
         int logVersion,
         int pendingWrites,
         long damagedEntries,
         List<ReplicaStatus> replicas,
-        String stopReason) {
+        String stopReason,
+        List<Fork> forks,
+        boolean fenced) {
 
     public PartitionStatus {
         replicas = List.copyOf(replicas);
@@ -51,7 +54,7 @@ public record PartitionStatus(
     /// @param alive whether messages of its node arrive here
     /// @param durableIndex the last index on its disk; −1 if this node does not coordinate
     /// @param lagEntries the number of entries that it lacks; −1 if this node does not coordinate
-    /// @param degraded whether it lags behind and has to catch up
+    /// @param degraded the reason why it is no intact copy; only the coordinator knows it
     public record ReplicaStatus(
             NodeId node,
             boolean member,
@@ -59,5 +62,24 @@ public record PartitionStatus(
             boolean alive,
             long durableIndex,
             long lagEntries,
-            boolean degraded) {}
+            Degradation degraded) {}
+
+    /// The reason why a replica is no intact, up-to-date copy (R-RC-2).
+    public enum Degradation {
+        /// It is one.
+        NONE,
+        /// An operator has taken it out of service.
+        DRAINED,
+        /// Its node does not respond.
+        SILENT,
+        /// Its node responds, but it has not stored anything for seconds: the disk is full or has
+        /// failed, or the replica has stopped.
+        STALLED,
+        /// It is new, has lost its data or was left out, and does not count until it has caught up.
+        JOINING,
+        /// Some of its entries cannot be read, and are being repaired.
+        DAMAGED,
+        /// It is far behind, and is catching up.
+        BEHIND
+    }
 }

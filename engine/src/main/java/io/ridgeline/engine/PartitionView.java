@@ -2,16 +2,18 @@ package io.ridgeline.engine;
 
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.storage.LogPosition;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a partition on this node, for readers.
 ///
 /// @param coordinator the coordinator, if it is known here
 /// @param epoch the epoch of the coordinator, or the highest promised one
-/// @param watermark the last confirmed position here; it never falls while the process runs
+/// @param watermark the last confirmed position here; it never falls while the replica exists
 /// @param lastSequence the last confirmed sequence; −1 if there is none
-/// @param readable whether all confirmed entries can be read; false while damage is repaired
+/// @param readable whether the replica serves reads; not while it is damaged, drained or fenced
 /// @param skipped the events for which readers get a placeholder
+/// @param forks the last-resort recoveries, oldest first
 public record PartitionView(
         @Nullable NodeId coordinator,
         long epoch,
@@ -20,4 +22,12 @@ public record PartitionView(
         long lastSequence,
         Role role,
         boolean readable,
-        SkippedEvents skipped) {}
+        SkippedEvents skipped,
+        List<Fork> forks,
+        QuorumInUse quorum) {
+
+    /// {@return the last sequence up to which positions of a history are valid here; −1 for none}
+    public long lastSharedSequence(int otherHistory) {
+        return Fork.lastSharedSequence(forks, otherHistory, history);
+    }
+}

@@ -10,6 +10,10 @@ public final class Protocol {
     /// The first log version whose configuration contains skipped events.
     public static final int SKIPPED_EVENTS = 2;
 
+    /// The first log version whose members can change, and whose configuration contains suspended
+    /// replicas and forks.
+    public static final int MEMBERSHIP_CHANGES = 2;
+
     /// The supported versions. A release that raises the highest one keeps the one before, so that
     /// nodes can be upgraded one after the other.
     public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 2);

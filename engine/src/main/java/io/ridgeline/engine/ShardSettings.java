@@ -4,6 +4,7 @@ import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.ProtocolVersions;
+import io.ridgeline.spi.quorum.Quorum;
 import io.ridgeline.spi.quorum.QuorumPolicy;
 import java.util.Collections;
 import java.util.List;
@@ -20,12 +21,14 @@ import java.util.UUID;
 ///   have none on this node. They become the first members of a new log; after that, the log
 ///   decides
 /// @param quorum chooses the quorums of a new log
+/// @param adaptation chooses smaller quorums while replicas are silent
 public record ShardSettings(
         Incarnation self,
         int bucket,
         UUID clusterId,
         SortedMap<PartitionId, List<NodeId>> replicas,
         QuorumPolicy quorum,
+        AdaptationPolicy adaptation,
         Limits limits,
         Timings timings,
         ProtocolVersions versions) {
@@ -42,5 +45,17 @@ public record ShardSettings(
             copy.put(partition, sorted);
         });
         replicas = Collections.unmodifiableSortedMap(copy);
+    }
+
+    /// {@return the quorums for a number of members}
+    ///
+    /// A partition passes through other sizes than the configured one, for example after a
+    /// recovery. If the policy does not support a size, majorities count.
+    public Quorum quorumOf(int members) {
+        try {
+            return quorum.quorum(members);
+        } catch (IllegalArgumentException e) {
+            return Quorum.forWrite(members, members / 2 + 1);
+        }
     }
 }

@@ -379,6 +379,7 @@ class ClusterTest {
                                 new UUID(9, 9),
                                 replicas,
                                 MAJORITY,
+                                AdaptationPolicy.OFF,
                                 Limits.DEFAULT,
                                 Timings.DEFAULT,
                                 Protocol.VERSIONS),

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.engine.message.FromCoordinator.ConfirmTransaction;
 import io.ridgeline.engine.message.FromCoordinator.MemoryLost;
+import io.ridgeline.engine.message.FromCoordinator.RemovalConsent;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.FromCoordinator.RoundRequest;
 import io.ridgeline.engine.message.FromCoordinator.TransferConsent;
@@ -31,6 +32,7 @@ import io.ridgeline.engine.message.Takeover.PollRequest;
 import io.ridgeline.engine.message.Takeover.TakeoverPromise;
 import io.ridgeline.engine.message.Takeover.TakeoverRefusal;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
+import io.ridgeline.engine.message.ToCoordinator.RemovalRequest;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateRefusal;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
 import io.ridgeline.engine.message.ToCoordinator.RoundAnswer;
@@ -95,7 +97,9 @@ class PartitionReplicaTest {
                     new TransferConsent(header, true),
                     new RoundRequest(header, 1),
                     new RoundAnswer(header, 1),
-                    new MemoryLost(header, 9));
+                    new MemoryLost(header, 9),
+                    new RemovalRequest(header),
+                    new RemovalConsent(header, header.storageId()));
         }
 
         @ParameterizedTest

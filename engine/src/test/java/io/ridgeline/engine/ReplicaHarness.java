@@ -70,6 +70,7 @@ final class ReplicaHarness {
                                 CLUSTER,
                                 replicas,
                                 n -> new Quorum(n, n / 2 + 1, n / 2 + 1),
+                                AdaptationPolicy.OFF,
                                 Limits.DEFAULT,
                                 Timings.DEFAULT,
                                 Protocol.VERSIONS),

@@ -39,6 +39,7 @@ final class SingleNode {
                         new UUID(1, 1),
                         replicas,
                         n -> new Quorum(n, n / 2 + 1, n / 2 + 1),
+                        AdaptationPolicy.OFF,
                         limits,
                         Timings.DEFAULT,
                         Protocol.VERSIONS);

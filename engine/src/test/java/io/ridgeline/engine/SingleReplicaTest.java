@@ -205,6 +205,7 @@ class SingleReplicaTest {
                     d.hopsMax(),
                     d.behindEntriesMax(),
                     d.epochStepMax(),
+                    d.copyBytesPerSecondMax(),
                     d.memory());
         }
     }

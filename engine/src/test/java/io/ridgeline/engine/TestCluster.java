@@ -92,6 +92,7 @@ final class TestCluster {
                                     new UUID(9, 9),
                                     replicas,
                                     quorum,
+                                    AdaptationPolicy.OFF,
                                     limits,
                                     timings,
                                     Protocol.VERSIONS),

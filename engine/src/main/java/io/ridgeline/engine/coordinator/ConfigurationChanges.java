@@ -8,9 +8,7 @@ import io.ridgeline.engine.SkippedEvent;
 import io.ridgeline.engine.SkippedEvents;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Configuration;
-import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
-import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -23,18 +21,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
-import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Appends configurations: other members, the readmission of replicas that lost their memory, new
-/// quorums, newer log versions, and skipped events.
+/// Appends configurations, one at a time, and answers the commands that wait for them (C10).
 ///
-/// At most one configuration is unconfirmed at a time, and none is appended before the first entry
-/// of the epoch is confirmed (C9, C10).
+/// Operators' changes of quorums and skipped events are decided here; [MemberChanges],
+/// [Suspensions], [QuorumAdaptation] and [LogVersionUpgrade] decide the others.
 public final class ConfigurationChanges {
-    private static final String BUSY = "another change is not confirmed yet; try again";
+    static final String BUSY = "another change is not confirmed yet; try again";
 
     private final ReplicaLog log;
     private final ReplicaContext context;
@@ -57,9 +52,15 @@ public final class ConfigurationChanges {
         isEpochConfirmed = true;
     }
 
-    private boolean isAllowed() {
-        return isEpochConfirmed
-                && !log.memberships().isEmpty()
+    /// {@return whether a change that can wait for the confirmation of the epoch may be appended}
+    boolean isAllowed() {
+        return isEpochConfirmed && isLastConfirmed();
+    }
+
+    /// {@return whether the last configuration is known to be confirmed, so that another may
+    /// follow}
+    boolean isLastConfirmed() {
+        return !log.memberships().isEmpty()
                 && !log.memberships().isChanging(log.watermark().index());
     }
 
@@ -69,93 +70,13 @@ public final class ConfigurationChanges {
         return context.clientBytesFree() >= payload.remaining() + Entry.HEADER_BYTES;
     }
 
-    /// Readmits a replica whose storage id is not the one in the configuration, once it has caught
-    /// up.
-    public void readmit(Progress progress) {
-        UUID current = progress.storageId;
-        if (current == null || !isAllowed()) {
-            return;
-        }
-        Configuration latest = log.memberships().latest();
-        UUID named = latest.storageId(progress.node);
-        if (named == null || named.equals(current) || !hasCaughtUp(progress)) {
-            return;
-        }
-        Configuration next = latest.readmitting(progress.node, current);
+    /// Appends a configuration, unless the disk is full.
+    void propose(Configuration next, @Nullable Consumer<CommandResult> reply, EngineEvent event) {
         if (hasSpace(next.encode())) {
-            append(
-                    next,
-                    null,
-                    new EngineEvent.Readmitted(context.partition(), progress.node, current));
+            append(next, reply, event);
+        } else if (reply != null) {
+            reply.accept(new CommandResult.Refused("the disk is full; free some space"));
         }
-    }
-
-    /// Takes the next step towards the nodes that should hold the partition (N5).
-    ///
-    /// A learner that has caught up replaces a member that is to leave. Then the others join, and
-    /// at last the others leave. The coordinator itself never leaves: it transfers the partition
-    /// first.
-    public void followPlacement(Iterable<Progress> replicas) {
-        if (!log.hasLayout() || !isAllowed() || !log.memberships().isRepeated()) {
-            return;
-        }
-        Configuration latest = log.memberships().latest();
-        List<NodeId> missing = new ArrayList<>(log.placement().nodes());
-        List<NodeId> leaving = new ArrayList<>();
-        boolean anyStays = false;
-        for (Member member : latest.members()) {
-            boolean stays = missing.remove(member.node());
-            anyStays |= stays;
-            if (!stays && !member.node().equals(context.self())) {
-                leaving.add(member.node());
-            }
-        }
-        // A coordinator that was removed and is wanted again has the whole log.
-        @Nullable Member joining =
-                missing.contains(context.self())
-                        ? new Member(context.self(), log.storageId())
-                        : null;
-        for (Progress progress : replicas) {
-            if (missing.contains(progress.node) && hasCaughtUp(progress)) {
-                joining = new Member(progress.node, Objects.requireNonNull(progress.storageId));
-            }
-        }
-        boolean isLeaving = !log.isPlacedOn(context.self());
-        if (joining != null && (!leaving.isEmpty() || !isLeaving || !anyStays)) {
-            changeMembers(latest, leaving.isEmpty() ? null : leaving.getFirst(), joining);
-        } else if (missing.isEmpty() && !leaving.isEmpty()) {
-            changeMembers(latest, leaving.getFirst(), null);
-        }
-    }
-
-    private void changeMembers(
-            Configuration latest, @Nullable NodeId leaving, @Nullable Member joining) {
-        List<Member> members = new ArrayList<>(latest.members());
-        members.removeIf(member -> member.node().equals(leaving));
-        if (joining != null) {
-            members.add(joining);
-        }
-        int count = members.size();
-        Quorum quorum =
-                count == latest.members().size()
-                        ? latest.quorum()
-                        : context.settings().quorum().quorum(count);
-        Configuration next = latest.withMembers(members, quorum);
-        if (hasSpace(next.encode())) {
-            append(
-                    next,
-                    null,
-                    new EngineEvent.MembersChanged(
-                            context.partition(), members.stream().map(Member::node).toList()));
-        }
-    }
-
-    /// Whether a replica is so close to the end of the log that it can become a member, as an
-    /// acknowledgement in this epoch shows.
-    private boolean hasCaughtUp(Progress progress) {
-        return progress.storageId != null
-                && progress.acked > 0
-                && log.lastIndex() - progress.acked <= context.limits().windowEntriesMax();
     }
 
     /// Appends the last configuration once more, now that it is confirmed.
@@ -276,10 +197,10 @@ public final class ConfigurationChanges {
     /// Lets the log use a newer version from the next entry on.
     void raiseLogVersion(int version, @Nullable Consumer<CommandResult> reply) {
         Configuration next = log.memberships().latest().withLogVersion(version);
-        if (isAllowed() && hasSpace(next.encode())) {
-            append(next, reply, new EngineEvent.LogVersionRaised(context.partition(), version));
+        if (isAllowed()) {
+            propose(next, reply, new EngineEvent.LogVersionRaised(context.partition(), version));
         } else if (reply != null) {
-            reply.accept(new CommandResult.Refused(isAllowed() ? "the disk is full" : BUSY));
+            reply.accept(new CommandResult.Refused(BUSY));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ridgeline.engine.coordinator;
 
+import io.ridgeline.engine.PartitionStatus.Degradation;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.EpochStart.Reason;
@@ -53,7 +54,9 @@ public final class Failback {
     }
 
     private boolean isLeaving() {
-        return !log.isPlacedOn(context.self());
+        return !log.isPlacedOn(context.self())
+                || (!log.memberships().isEmpty()
+                        && log.memberships().latest().suspension(context.self()) != null);
     }
 
     /// {@return the replica that should coordinate instead; null if there is none}
@@ -139,12 +142,9 @@ public final class Failback {
     }
 
     private boolean isFit(Progress progress) {
-        return progress.level
-                && progress.acked > 0
-                && progress.storageId != null
-                && log.memberships().names(progress.node, progress.storageId)
+        return progress.acked > 0
+                && replication.degradation(progress.node) == Degradation.NONE
                 && log.isPlacedOn(progress.node)
-                && detector.isInContact(progress.node)
                 && !detector.isDiskSlow(progress.node);
     }
 }

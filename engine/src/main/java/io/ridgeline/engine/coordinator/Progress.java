@@ -44,6 +44,15 @@ public final class Progress {
     /// Whether its process or connection is new, so that it must be asked where its log ends.
     boolean probe;
 
+    /// Whether it has reported entries that wait for repair.
+    boolean damaged;
+
+    /// Whether it has acknowledged nothing although entries were sent again several times.
+    boolean stalled;
+
+    /// The time since which it has been in contact and kept up; the largest number if it does not.
+    long steadySince = Long.MAX_VALUE;
+
     LogPosition sentWatermark = LogPosition.NONE;
 
     /// The time at which the watermark is sent by itself; the largest number if it is not due.
@@ -62,9 +71,16 @@ public final class Progress {
         return acked;
     }
 
-    /// {@return whether it keeps up and gets entries as they are appended}
-    public boolean isLevel() {
-        return level;
+    /// {@return the storage id under which the replica answers; null before its first answer}
+    public @Nullable UUID storageId() {
+        return storageId;
+    }
+
+    /// {@return whether all entries up to an index are durable there, or within the window}
+    boolean hasCaughtUp(long index) {
+        return storageId != null
+                && acked > 0
+                && (acked >= index || (level && acked >= base && next > index));
     }
 
     private record SentEntries(long lastIndex, long bytes) {}

@@ -1,22 +1,33 @@
 package io.ridgeline.engine.coordinator;
 
+import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
+import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.spi.NodeId;
 import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Tells whether enough members are in contact with this node for a write quorum.
 public final class QuorumContact {
     private final ReplicaLog log;
     private final ReplicaContext context;
     private final FailureDetector detector;
+    private final Function<NodeId, @Nullable Progress> progress;
 
     /// @param log names the members
-    public QuorumContact(ReplicaLog log, ReplicaContext context, FailureDetector detector) {
+    /// @param progress the progress of another replica, while this one coordinates
+    public QuorumContact(
+            ReplicaLog log,
+            ReplicaContext context,
+            FailureDetector detector,
+            Function<NodeId, @Nullable Progress> progress) {
         this.log = log;
         this.context = context;
         this.detector = detector;
+        this.progress = progress;
     }
 
     /// {@return whether a write quorum is in contact, this node included}
@@ -26,19 +37,35 @@ public final class QuorumContact {
                 : log.memberships().holdsWrite(this::inContact);
     }
 
-    private long inContact(NodeId node, UUID storageId) {
-        return detector.isInContact(node) ? 0 : -1;
+    /// {@return whether the members in contact could confirm a lower write quorum} (A4)
+    public boolean canAdapt() {
+        return log.adaptation().mode() != AdaptationPolicy.Mode.OFF
+                && log.canCoordinateWith(this::inContact);
+    }
+
+    /// Counts the members in contact, unless they are known to have lost their data.
+    long inContact(NodeId node, UUID storageId) {
+        Progress known = progress.apply(node);
+        boolean isLost =
+                storageId.equals(Member.NO_STORAGE)
+                        || (known != null
+                                && known.storageId != null
+                                && !known.storageId.equals(storageId));
+        return detector.isInContact(node) && !isLost ? 0 : -1;
     }
 
     /// {@return the number of members that confirm a write}
     public int needed() {
         return log.memberships().isEmpty()
-                ? context.settings().quorum().quorum(log.placement().nodes().size()).write()
+                ? context.settings().quorumOf(log.placement().nodes().size()).write()
                 : log.memberships().latest().quorum().write();
     }
 
     /// {@return the number of members in contact, this node included}
     public int reachable() {
+        if (!log.memberships().isEmpty()) {
+            return log.memberships().latest().counted(this::inContact).size();
+        }
         int count = 0;
         for (NodeId member : log.members()) {
             count += detector.isInContact(member) ? 1 : 0;

@@ -3,9 +3,11 @@ package io.ridgeline.engine.coordinator;
 import io.ridgeline.engine.ByteBudget;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.Limits;
+import io.ridgeline.engine.PartitionStatus.Degradation;
 import io.ridgeline.engine.Timings;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
+import io.ridgeline.engine.log.Memberships;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.FromCoordinator.ConfirmTransaction;
 import io.ridgeline.engine.message.FromCoordinator.MemoryLost;
@@ -46,8 +48,8 @@ public final class Replication {
     private final RecentEntries recent;
     private final Map<NodeId, Progress> byNode = new TreeMap<>();
 
-    /// The storage ids of the replicas that were told to remove their logs. What they have
-    /// acknowledged must not count, even if the layout wants a replica on their nodes again.
+    /// The storage ids of the replicas that were told to remove their logs. Their acknowledgements
+    /// must not count, even if the layout wants a replica on their nodes again.
     private final Set<UUID> removed = new HashSet<>();
 
     /// @param recentBytes the budget for recent entries of all partitions of the shard
@@ -89,9 +91,7 @@ public final class Replication {
     /// Adds learners: replicas that should hold the partition, but do not count yet (N3). Removes
     /// those that should not hold it any more.
     public void reviewLearners() {
-        if (!log.hasLayout()) {
-            return;
-        }
+
         Set<NodeId> kept = new HashSet<>(log.placement().nodes());
         log.members().forEach(kept::add);
         byNode.keySet().retainAll(kept);
@@ -113,6 +113,9 @@ public final class Replication {
         Progress progress = byNode.get(node);
         if (progress != null && storageId.equals(progress.storageId)) {
             progress.storageId = null;
+            progress.acked = 0;
+            // Its successor does not know the coordinator.
+            onNewContact(node);
         }
         context.send(node, Lane.CONTROL, new RemovalConsent(log.header(), storageId));
     }
@@ -125,6 +128,29 @@ public final class Replication {
     /// {@return the progress of another replica; null if the node is no member}
     public @Nullable Progress of(NodeId node) {
         return byNode.get(node);
+    }
+
+    /// {@return why a replica, which may be this one, is no intact and up-to-date copy}
+    public Degradation degradation(NodeId node) {
+        if (node.equals(context.self())) {
+            return log.isReadable() ? Degradation.NONE : Degradation.DAMAGED;
+        }
+        Progress progress = byNode.get(node);
+        Memberships memberships = log.memberships();
+        if (!memberships.isEmpty() && memberships.latest().isDrained(node)) {
+            return Degradation.DRAINED;
+        } else if (progress == null || !detector.isInContact(node)) {
+            return Degradation.SILENT;
+        } else if (progress.stalled) {
+            return Degradation.STALLED;
+        } else if (progress.storageId == null
+                || memberships.isEmpty()
+                || !memberships.latest().names(node, progress.storageId)) {
+            return Degradation.JOINING;
+        } else if (progress.damaged) {
+            return Degradation.DAMAGED;
+        }
+        return progress.level ? Degradation.NONE : Degradation.BEHIND;
     }
 
     boolean isAlone() {
@@ -167,6 +193,7 @@ public final class Replication {
             progress.storageId = storageId;
             progress.acked = 0;
             progress.round = -1;
+            progress.steadySince = Long.MAX_VALUE;
         }
     }
 
@@ -190,9 +217,15 @@ public final class Replication {
         progress.startedAt = Math.max(progress.startedAt, sender.startedAt());
         identify(progress, ack.header().storageId());
         progress.probe = false;
+        progress.damaged = ack.damaged();
         long index = Math.min(ack.durableIndex(), log.lastIndex());
+        if (index == log.lastIndex()) {
+            progress.stalled = false;
+            setLevel(progress, true);
+        }
         if (index > progress.acked) {
             progress.acknowledged(index);
+            progress.stalled = false;
             if (index >= progress.next) {
                 progress.goTo(index + 1);
             }
@@ -305,7 +338,7 @@ public final class Replication {
                     || progress.bytesInFlight() >= limits.windowBytesMax()) {
                 return;
             }
-            List<Entry> entries = read(progress.next, last);
+            List<Entry> entries = mustCopy(progress) ? List.of() : read(progress.next, last);
             if (entries.isEmpty()) {
                 setLevel(progress, false);
                 sendEnd(progress);
@@ -318,6 +351,16 @@ public final class Replication {
         if (silent && tellEnd) {
             sendEnd(progress);
         }
+    }
+
+    /// Whether a replica does not count yet and needs old entries. It must ask for pages, at the
+    /// rate that its node allows.
+    private boolean mustCopy(Progress progress) {
+        UUID storageId = progress.storageId;
+        return progress.next < recent.firstIndex()
+                && (storageId == null
+                        ? !log.memberships().nodes().contains(progress.node)
+                        : !log.memberships().names(progress.node, storageId));
     }
 
     /// {@return the next entries for a replica; none if it is so far behind that it must ask for
@@ -460,6 +503,7 @@ public final class Replication {
                 continue;
             }
             progress.resendNanos = Math.min(2 * progress.resendNanos, timings.resendMaxNanos());
+            progress.stalled |= progress.resendNanos == timings.resendMaxNanos();
             context.record(
                     new EngineEvent.Resent(context.partition(), progress.node, progress.acked + 1));
             progress.goTo(progress.acked + 1);

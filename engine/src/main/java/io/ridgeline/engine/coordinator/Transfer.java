@@ -74,7 +74,8 @@ public final class Transfer {
     /// Gives the consent if the target has caught up.
     public void onProgress(@Nullable Progress progress) {
         NodeId to = target;
-        boolean level = progress != null && progress.acked >= log.lastIndex();
+        boolean level =
+                progress != null && progress.node.equals(to) && progress.acked >= log.lastIndex();
         if (to == null || consented || (!level && !forced)) {
             return;
         }

@@ -159,18 +159,25 @@ public final class Forwarding {
             request.answer(new AppendResult.UnknownPartition(partition));
             return;
         }
-        NodeId to = remoteCoordinators.target(partition, holders, request.tried(), peers::isAlive);
+        NodeId to =
+                remoteCoordinators.target(
+                        partition, holders, request.tried(), this::isOtherLiveNode);
         if (to != null && request.hops() < settings.limits().hopsMax()) {
             forward(request, to);
             return;
         }
-        int needed = settings.quorum().quorum(holders.size()).write();
+        int needed = settings.quorumOf(holders.size()).write();
         int alive = Math.toIntExact(holders.stream().filter(peers::isAlive).count());
         if (alive < needed) {
             request.answer(new AppendResult.QuorumUnavailable(partition, needed, alive));
         } else {
             refuse(request, to);
         }
+    }
+
+    /// This node may be among the holders while its disk has no space for the log.
+    private boolean isOtherLiveNode(NodeId node) {
+        return !node.equals(settings.self().node()) && peers.isAlive(node);
     }
 
     /// Takes a digest of a partition without a replica on this node.

@@ -1,5 +1,6 @@
 package io.ridgeline.engine.log;
 
+import io.ridgeline.engine.Fork;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.SkippedEvent;
 import io.ridgeline.engine.SkippedEvents;
@@ -17,12 +18,14 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// The payload of a configuration entry: all members that count, the quorums, the version of the
-/// log, and the events that readers do not see.
+/// log, the events that readers do not see, the replicas out of service, and the forks.
 ///
 /// Layout: u8 log version; varint number of members, each a string and 16 bytes of storage id;
 /// varint W, varint T, varint log version; varint number of slot ranges, 0; varint number of
 /// parents, 0. From log version 2 on: varint number of skipped events, each a varint sequence, a
-/// string partition key, a string stream, a varint version, 16 bytes of id and a string reason.
+/// string partition key, a string stream, a varint version, 16 bytes of id and a string reason;
+/// varint number of suspensions, each a string node, 16 bytes of storage id and a flag; varint
+/// number of forks, each two varint histories, a zigzag sequence, a u64 time and a string reason.
 ///
 /// The log version is there twice, because the first release refuses other numbers than 1 in the
 /// first place only. If it read a newer configuration, its next one would lack what it does not
@@ -31,21 +34,31 @@ import org.jspecify.annotations.Nullable;
 /// @param members sorted by node
 /// @param logVersion the version of the log from this entry on
 /// @param skipped all skipped events, so that the last configuration is complete (S1)
+/// @param forks all last-resort recoveries, oldest first
 public record Configuration(
-        List<Member> members, Quorum quorum, int logVersion, SkippedEvents skipped) {
+        List<Member> members,
+        Quorum quorum,
+        int logVersion,
+        SkippedEvents skipped,
+        List<Suspension> suspensions,
+        List<Fork> forks) {
     private static final int SKIPPED_BYTES_MIN = 21;
+    private static final int SUSPENSION_BYTES_MIN = 19;
+    private static final int FORK_BYTES_MIN = 12;
 
     public Configuration {
         members = members.stream().sorted(Comparator.comparing(Member::node)).toList();
+        suspensions = List.copyOf(suspensions);
+        forks = List.copyOf(forks);
         if (members.size() != quorum.replicas()) {
             throw new IllegalArgumentException(
                     members.size() + " members with a quorum of " + quorum.replicas());
         }
     }
 
-    /// Creates a configuration without skipped events.
+    /// Creates the first configuration of a log.
     public Configuration(List<Member> members, Quorum quorum, int logVersion) {
-        this(members, quorum, logVersion, SkippedEvents.NONE);
+        this(members, quorum, logVersion, SkippedEvents.NONE, List.of(), List.of());
     }
 
     /// {@return the storage id under which a node counts; null if it is no member}
@@ -63,32 +76,91 @@ public record Configuration(
         return storageId.equals(storageId(node));
     }
 
+    /// {@return the members that a tally counts}
+    public List<Member> counted(Tally tally) {
+        return members.stream()
+                .filter(member -> tally.of(member.node(), member.storageId()) >= 0)
+                .toList();
+    }
+
     /// {@return the same configuration with another storage id for a node}
     public Configuration readmitting(NodeId node, UUID storageId) {
         List<Member> changed = new ArrayList<>(members);
         changed.replaceAll(
                 member -> member.node().equals(node) ? new Member(node, storageId) : member);
-        return new Configuration(changed, quorum, logVersion, skipped);
+        return withMembers(changed, quorum).resuming(node);
+    }
+
+    /// {@return the suspension of a node; null if it is in service}
+    public @Nullable Suspension suspension(NodeId node) {
+        for (Suspension suspension : suspensions) {
+            if (suspension.node().equals(node)) {
+                return suspension;
+            }
+        }
+        return null;
+    }
+
+    /// {@return whether a node is out of service until an operator returns it}
+    public boolean isDrained(NodeId node) {
+        Suspension suspension = suspension(node);
+        return suspension != null && !suspension.rebuild();
+    }
+
+    /// {@return whether the next configuration may name a replica}
+    public boolean admits(NodeId node, UUID storageId) {
+        Suspension suspension = suspension(node);
+        return suspension == null
+                || (suspension.rebuild() && !suspension.storageId().equals(storageId));
+    }
+
+    /// {@return the same configuration with a replica out of service}
+    public Configuration suspending(Suspension suspension) {
+        Configuration revoked = readmitting(suspension.node(), Member.NO_STORAGE);
+        List<Suspension> more = new ArrayList<>(revoked.suspensions);
+        more.add(suspension);
+        return new Configuration(revoked.members, quorum, logVersion, skipped, more, forks);
+    }
+
+    /// {@return the same configuration without the suspension of a node}
+    public Configuration resuming(NodeId node) {
+        List<Suspension> others =
+                suspensions.stream().filter(each -> !each.node().equals(node)).toList();
+        return new Configuration(members, quorum, logVersion, skipped, others, forks);
+    }
+
+    /// {@return the first configuration of a new history, which has a single member}
+    public Configuration forking(Member survivor, Fork fork) {
+        List<Fork> more = new ArrayList<>(forks);
+        more.add(fork);
+        return new Configuration(
+                List.of(survivor),
+                new Quorum(1, 1, 1),
+                Math.max(logVersion, Protocol.MEMBERSHIP_CHANGES),
+                skipped,
+                List.of(),
+                more);
     }
 
     /// {@return the same configuration with other members}
     public Configuration withMembers(List<Member> others, Quorum otherQuorum) {
-        return new Configuration(others, otherQuorum, logVersion, skipped);
+        return new Configuration(others, otherQuorum, logVersion, skipped, suspensions, forks);
     }
 
     /// {@return the same members with another quorum}
     public Configuration withQuorum(Quorum other) {
-        return new Configuration(members, other, logVersion, skipped);
+        return withMembers(members, other);
     }
 
     /// {@return the same members with another log version}
     public Configuration withLogVersion(int other) {
-        return new Configuration(members, quorum, other, skipped);
+        return new Configuration(members, quorum, other, skipped, suspensions, forks);
     }
 
     /// {@return the same members with another skipped event}
     public Configuration skipping(SkippedEvent event) {
-        return new Configuration(members, quorum, logVersion, skipped.with(event));
+        return new Configuration(
+                members, quorum, logVersion, skipped.with(event), suspensions, forks);
     }
 
     /// {@return the payload}
@@ -116,6 +188,22 @@ public record Configuration(
                 out.string(event.reason());
             }
         }
+        if (logVersion >= Protocol.MEMBERSHIP_CHANGES) {
+            out.varint(suspensions.size());
+            for (Suspension suspension : suspensions) {
+                out.string(suspension.node().name());
+                out.uuid(suspension.storageId());
+                out.u8(suspension.rebuild() ? 1 : 0);
+            }
+            out.varint(forks.size());
+            for (Fork fork : forks) {
+                out.varint(fork.oldHistory());
+                out.varint(fork.newHistory());
+                out.zigzag(fork.lastSequence());
+                out.u64(fork.timeMillis());
+                out.string(fork.reason());
+            }
+        }
         return out.finish();
     }
 
@@ -138,7 +226,8 @@ public record Configuration(
         }
         in.small();
         in.small();
-        return new Configuration(members, quorum, logVersion, skipped(in));
+        return new Configuration(
+                members, quorum, logVersion, skipped(in), suspensions(in), forks(in));
     }
 
     private static SkippedEvents skipped(ByteReader in) {
@@ -154,5 +243,21 @@ public record Configuration(
                             in.string()));
         }
         return SkippedEvents.of(events);
+    }
+
+    private static List<Suspension> suspensions(ByteReader in) {
+        List<Suspension> suspensions = new ArrayList<>();
+        for (int left = in.count(SUSPENSION_BYTES_MIN); left > 0; left--) {
+            suspensions.add(new Suspension(new NodeId(in.string()), in.uuid(), in.flag()));
+        }
+        return suspensions;
+    }
+
+    private static List<Fork> forks(ByteReader in) {
+        List<Fork> forks = new ArrayList<>();
+        for (int left = in.count(FORK_BYTES_MIN); left > 0; left--) {
+            forks.add(new Fork(in.small(), in.small(), in.zigzag(), in.u64(), in.string()));
+        }
+        return forks;
     }
 }

@@ -44,7 +44,11 @@ public final class Memberships {
                 last == null
                         || before == null
                         || last.configuration().equals(before.configuration());
-        if (before != null && last != null && last.index() > watermark) {
+        // The configuration of a recovery replaces the one before it at once (F2).
+        if (before != null
+                && last != null
+                && last.index() > watermark
+                && last.configuration().forks().equals(before.configuration().forks())) {
             placed.add(before);
         }
         if (last != null) {
@@ -106,6 +110,11 @@ public final class Memberships {
     /// {@return the last configuration that is confirmed; before any is, the first one}
     public Configuration confirmed() {
         return placed.getFirst().configuration();
+    }
+
+    /// {@return the index of [#confirmed]; 0 if there is no configuration}
+    public long firstIndex() {
+        return placed.isEmpty() ? 0 : placed.getFirst().index();
     }
 
     /// {@return the members of all configurations in force, sorted}

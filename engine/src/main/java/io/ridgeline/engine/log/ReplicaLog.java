@@ -1,8 +1,12 @@
 package io.ridgeline.engine.log;
 
+import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.engine.EngineEvent;
+import io.ridgeline.engine.Fork;
 import io.ridgeline.engine.Placement;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.ProtocolViolation;
+import io.ridgeline.engine.QuorumInUse;
 import io.ridgeline.engine.ReadIndexResult;
 import io.ridgeline.engine.SkippedEvents;
 import io.ridgeline.engine.context.ReplicaContext;
@@ -13,6 +17,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.quorum.Quorum;
 import io.ridgeline.spi.storage.Condition;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
@@ -76,6 +81,11 @@ public final class ReplicaLog {
     private boolean hasLayout;
 
     private boolean isSequenceUnsure;
+
+    /// Derived from the last configuration and the placement, because every turn needs them.
+    private QuorumInUse quorumInUse = QuorumInUse.UNKNOWN;
+
+    private boolean isInPlace;
 
     /// @param placement the nodes that should hold the partition; they count until the log names
     ///   members
@@ -386,6 +396,70 @@ public final class ReplicaLog {
             memberships.clear();
             isConfigurationDamaged = true;
         }
+        compareWithPlacement();
+    }
+
+    private void compareWithPlacement() {
+        if (memberships.isEmpty()) {
+            quorumInUse = QuorumInUse.UNKNOWN;
+            isInPlace = false;
+            return;
+        }
+        Quorum quorum = memberships.latest().quorum();
+        List<NodeId> nodes = memberships.latest().members().stream().map(Member::node).toList();
+        QuorumInUse.Reduction reduction = QuorumInUse.Reduction.NONE;
+        if (nodes.size() < placement.nodes().size()) {
+            reduction = QuorumInUse.Reduction.FEWER_REPLICAS;
+        } else if (quorum.write() < context.settings().quorumOf(nodes.size()).write()) {
+            reduction = QuorumInUse.Reduction.LOWER_WRITE_QUORUM;
+        }
+        quorumInUse = new QuorumInUse(quorum.write(), quorum.takeover(), reduction);
+        isInPlace =
+                nodes.containsAll(placement.nodes()) && nodes.stream().allMatch(this::isPlacedOn);
+    }
+
+    /// {@return the quorums of the last configuration}
+    public QuorumInUse quorumInUse() {
+        return quorumInUse;
+    }
+
+    /// {@return whether the last configuration names the nodes that should hold the partition}
+    public boolean isInPlace() {
+        return isInPlace;
+    }
+
+    /// {@return whether only one configuration is in force, and the log proves that it is
+    /// confirmed}
+    public boolean isSettled() {
+        return !memberships.isEmpty()
+                && memberships.isRepeated()
+                && !memberships.isChanging(watermark.index());
+    }
+
+    /// {@return the policy for smaller quorums; off until the upgrade of the log is finished}
+    public AdaptationPolicy adaptation() {
+        return memberships.isEmpty()
+                        || memberships.confirmed().logVersion() < Protocol.MEMBERSHIP_CHANGES
+                ? AdaptationPolicy.OFF
+                : context.settings().adaptation();
+    }
+
+    /// {@return whether some members are enough to take over and confirm entries, if necessary
+    /// after lowering the write quorum} (A4)
+    public boolean canCoordinateWith(Tally present) {
+        if (memberships.holdsPoll(present)) {
+            return true;
+        } else if (memberships.isEmpty() || memberships.isChanging(watermark.index())) {
+            return false;
+        }
+        Configuration latest = memberships.latest();
+        Quorum lower = adaptation().chooseWrite(latest.quorum(), latest.counted(present).size());
+        return !lower.equals(latest.quorum());
+    }
+
+    /// {@return the last-resort recoveries that this log contains, oldest first}
+    public List<Fork> forks() {
+        return memberships.isEmpty() ? List.of() : memberships.latest().forks();
     }
 
     private void reviewConfigurations() {
@@ -418,6 +492,15 @@ public final class ReplicaLog {
         return !isSequenceUnsure && !isConfigurationDamaged && repair.isWhole();
     }
 
+    /// {@return whether readers may use this replica}
+    ///
+    /// A drained one is out of service. One that copies a recovered partition cannot judge the
+    /// positions of readers before it has all forks.
+    public boolean isInService() {
+        boolean isDrained = !memberships.isEmpty() && memberships.confirmed().isDrained(self);
+        return !isDrained && (history() == 0 || isVoter());
+    }
+
     /// {@return the events that readers do not see}
     public SkippedEvents skipped() {
         return memberships.isEmpty() ? SkippedEvents.NONE : memberships.confirmed().skipped();
@@ -442,6 +525,7 @@ public final class ReplicaLog {
     public void place(List<NodeId> nodes) {
         placement = new Placement(nodes, false);
         hasLayout = true;
+        compareWithPlacement();
     }
 
     /// {@return whether a layout says which nodes should hold the partition}
@@ -457,13 +541,9 @@ public final class ReplicaLog {
     /// {@return whether a node does not need its replica any more}
     ///
     /// The layout wants the partition on other nodes, and the log proves that they are its members.
-    /// Until then, the old replica may be needed for the takeover that completes the change (N7).
+    /// Until then, the old replica may be needed for the takeover that completes the change (N8).
     public boolean isDispensable(NodeId node) {
-        return !isPlacedOn(node)
-                && !memberships.isEmpty()
-                && memberships.isRepeated()
-                && !memberships.isChanging(watermark.index())
-                && !memberships.nodes().contains(node);
+        return !isPlacedOn(node) && isSettled() && !memberships.nodes().contains(node);
     }
 
     /// {@return whether this replica may take part in the first start of the partition}
@@ -485,7 +565,8 @@ public final class ReplicaLog {
                 return false;
             }
         }
-        return true;
+        // A new replica may be copying the log of a time when its node was the only member (N10).
+        return memberships.names(self, storageId) || (!hasLayout && placement.nodes().size() == 1);
     }
 
     /// {@return whether this replica counts, as far as it knows: a configuration in force names it}
@@ -505,7 +586,8 @@ public final class ReplicaLog {
         Optional<Entry> proven =
                 last.filter(entry -> entry.index() > 1)
                         .flatMap(entry -> log.configuration(entry.index() - 1));
-        return proven.isPresent()
+        return isVoter()
+                && proven.isPresent()
                 && Configuration.decode(proven.get().payload()).names(self, storageId);
     }
 
@@ -570,6 +652,14 @@ public final class ReplicaLog {
         }
         saveHardState(new HardState(promised, nobody(), history));
         return true;
+    }
+
+    /// Enters the history that the last fork in this log has begun. The fork must be durable (F2).
+    public void enterForkedHistory() {
+        List<Fork> forks = forks();
+        if (!forks.isEmpty() && forks.getLast().newHistory() > hard.history()) {
+            saveHardState(new HardState(promised, hard.promisedTo(), forks.getLast().newHistory()));
+        }
     }
 
     /// Makes the replica blank: its log is empty and has a new storage id.

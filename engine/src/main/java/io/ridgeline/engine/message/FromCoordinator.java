@@ -32,8 +32,8 @@ public sealed interface FromCoordinator extends PartitionMessage {
     ///   there
     record TransferConsent(Header header, boolean placed) implements FromCoordinator {}
 
-    /// Remove your replica. The partition is on other nodes, and what the replica has acknowledged
-    /// will never count again (N7).
+    /// Delete your replica: the log proves that it is not needed, and its acknowledgements will
+    /// never count again (N8, N9).
     ///
     /// @param removed the storage id of the replica
     record RemovalConsent(Header header, UUID removed) implements FromCoordinator {}

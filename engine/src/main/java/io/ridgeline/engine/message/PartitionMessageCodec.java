@@ -85,9 +85,12 @@ final class PartitionMessageCodec {
                 entries(entries, out);
                 yield WRITE;
             }
-            case ReplicateWriteAck(_, long durableIndex, long endIndex) -> {
+            case ReplicateWriteAck(_, long durableIndex, long endIndex, boolean damaged) -> {
                 out.varint(durableIndex);
                 out.varint(endIndex);
+                if (damaged) {
+                    out.u8(1);
+                }
                 yield ACK;
             }
             case ReplicateRefusal(_, long previousIndex, LogPosition last, long conflict) -> {
@@ -185,7 +188,9 @@ final class PartitionMessageCodec {
         Header header = new Header(new PartitionId(in.u32()), in.small(), in.size(), in.uuid());
         return switch (type) {
             case WRITE -> new ReplicateWrite(header, position(in), position(in), entries(in));
-            case ACK -> new ReplicateWriteAck(header, in.size(), in.size());
+            case ACK ->
+                    new ReplicateWriteAck(
+                            header, in.size(), in.size(), in.remaining() > 0 && in.flag());
             case REFUSAL -> new ReplicateRefusal(header, in.size(), position(in), in.size());
             case SUPERSEDED -> new Superseded(header, in.size());
             case CONFIRM -> new ConfirmTransaction(header, position(in));

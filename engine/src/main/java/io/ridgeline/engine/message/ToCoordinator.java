@@ -8,8 +8,14 @@ public sealed interface ToCoordinator extends PartitionMessage {
     /// The replica's disk holds the coordinator's log up to `durableIndex`.
     ///
     /// @param endIndex the last index of the replica's log, whether it matches or not
-    record ReplicateWriteAck(Header header, long durableIndex, long endIndex)
-            implements ToCoordinator {}
+    /// @param damaged whether some of its entries wait for repair
+    record ReplicateWriteAck(Header header, long durableIndex, long endIndex, boolean damaged)
+            implements ToCoordinator {
+        /// Creates the acknowledgement of an undamaged replica.
+        public ReplicateWriteAck(Header header, long durableIndex, long endIndex) {
+            this(header, durableIndex, endIndex, false);
+        }
+    }
 
     /// The replica does not have the entry before the first one that was sent.
     ///

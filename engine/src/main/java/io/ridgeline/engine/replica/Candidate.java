@@ -247,7 +247,7 @@ final class Candidate extends RoleState {
         }
         for (NodeId node : log.placement().nodes()) {
             if (!promises.containsKey(node)) {
-                members.add(new Member(node, new UUID(0, 0)));
+                members.add(new Member(node, Member.NO_STORAGE));
             }
         }
         int version = sharedVersion();

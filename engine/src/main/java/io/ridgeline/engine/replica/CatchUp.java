@@ -1,13 +1,13 @@
 package io.ridgeline.engine.replica;
 
 import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.message.SyncPurpose;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.transport.Lane;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// first may be unable to read its log.
 final class CatchUp {
     private final ReplicaLog log;
-    private final ReplicaContext context;
+    private final ReplicaHost context;
     private final SyncPurpose purpose;
 
     /// The replicas with the wanted log.
@@ -36,7 +36,12 @@ final class CatchUp {
     private long retryAt = Long.MAX_VALUE;
     private long retryNanos;
 
-    CatchUp(ReplicaLog log, ReplicaContext context, SyncPurpose purpose) {
+    /// The time before which the rate limit allows no request.
+    private long pausedUntil = Long.MIN_VALUE;
+
+    private boolean isHurried;
+
+    CatchUp(ReplicaLog log, ReplicaHost context, SyncPurpose purpose) {
         this.log = log;
         this.context = context;
         this.purpose = purpose;
@@ -68,6 +73,16 @@ final class CatchUp {
         request(log.last());
     }
 
+    /// Asks at once, and ignores the rate limit until this log has caught up.
+    void hurry() {
+        isHurried = true;
+        pausedUntil = Long.MIN_VALUE;
+        if (retryAt != Long.MAX_VALUE) {
+            retryAt = context.now();
+            context.wakeBy(retryAt);
+        }
+    }
+
     void end() {
         source = null;
         retryAt = Long.MAX_VALUE;
@@ -79,6 +94,11 @@ final class CatchUp {
             return;
         }
         requested = previous;
+        if (context.now() < pausedUntil) {
+            retryAt = pausedUntil;
+            context.wakeBy(retryAt);
+            return;
+        }
         retryAt = context.now() + retryNanos;
         context.wakeBy(retryAt);
         context.send(
@@ -110,7 +130,13 @@ final class CatchUp {
     /// A page was applied to the log.
     void onApplied(PartitionSyncResponse page) {
         retryNanos = context.timings().resendNanos();
+        // Writes may be waiting for a voter, so only the others are limited.
+        if (purpose == SyncPurpose.FOLLOW && !isHurried && !log.isVoter()) {
+            pausedUntil =
+                    context.chargeCopy(page.entries().stream().mapToLong(Entry::lengthBytes).sum());
+        }
         if (log.lastIndex() >= page.sourceLast().index()) {
+            isHurried = false;
             end();
         } else if (log.awaitsSync()) {
             // The disk sets the pace.

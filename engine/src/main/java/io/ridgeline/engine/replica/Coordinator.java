@@ -1,11 +1,13 @@
 package io.ridgeline.engine.replica;
 
+import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.engine.AdminCommand;
 import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.CommandResult;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.ExecuteTransaction;
+import io.ridgeline.engine.PartitionStatus.Degradation;
 import io.ridgeline.engine.ReadIndexRequest;
 import io.ridgeline.engine.ReadIndexResult;
 import io.ridgeline.engine.Role;
@@ -13,10 +15,13 @@ import io.ridgeline.engine.coordinator.ConfigurationChanges;
 import io.ridgeline.engine.coordinator.DeferredReplies;
 import io.ridgeline.engine.coordinator.Failback;
 import io.ridgeline.engine.coordinator.LogVersionUpgrade;
+import io.ridgeline.engine.coordinator.MemberChanges;
 import io.ridgeline.engine.coordinator.Progress;
+import io.ridgeline.engine.coordinator.QuorumAdaptation;
 import io.ridgeline.engine.coordinator.Replication;
 import io.ridgeline.engine.coordinator.Rounds;
 import io.ridgeline.engine.coordinator.Sequencer;
+import io.ridgeline.engine.coordinator.Suspensions;
 import io.ridgeline.engine.coordinator.Transfer;
 import io.ridgeline.engine.coordinator.WriteQueue;
 import io.ridgeline.engine.log.Configuration;
@@ -59,6 +64,9 @@ final class Coordinator extends RoleState {
     private final Rounds rounds;
     private final Sequencer sequencer;
     private final ConfigurationChanges configurationChanges;
+    private final QuorumAdaptation adaptation;
+    private final MemberChanges memberChanges;
+    private final Suspensions suspensions;
     private final LogVersionUpgrade upgrade;
     private final Transfer transfer;
     private final Failback failback;
@@ -78,6 +86,9 @@ final class Coordinator extends RoleState {
     private boolean claims = true;
 
     private long claimEndsAt = Long.MAX_VALUE;
+
+    /// The index of the confirmed configuration by which the members in contact were counted.
+    private long countedConfiguration;
 
     /// @param reason the reason for the takeover
     /// @param first the first configuration of an empty log; null otherwise
@@ -104,6 +115,18 @@ final class Coordinator extends RoleState {
         this.failback =
                 new Failback(
                         log, host, replica.detector, replication, transfer, replica.failbackDelay);
+        this.adaptation =
+                new QuorumAdaptation(
+                        log, host, replica.detector, replication, configurationChanges);
+        this.memberChanges =
+                new MemberChanges(
+                        log,
+                        host,
+                        replication,
+                        replica.quorumContact,
+                        configurationChanges,
+                        adaptation);
+        this.suspensions = new Suspensions(log, host, replication, configurationChanges, failback);
     }
 
     @Override
@@ -193,6 +216,10 @@ final class Coordinator extends RoleState {
             case AdminCommand.ChangeQuorum change -> configurationChanges.onQuorum(change);
             case AdminCommand.SkipEvent skip -> configurationChanges.onSkip(skip);
             case AdminCommand.FinishUpgrade finish -> upgrade.onCommand(finish);
+            case AdminCommand.ChangeReplica change -> suspensions.onCommand(change);
+            case AdminCommand.SyncReplica _ -> command.reply().accept(new CommandResult.Done());
+            case AdminCommand.Recover _, AdminCommand.Rejoin _ ->
+                    throw log.violation("not a command for a role: " + command);
         }
     }
 
@@ -201,6 +228,12 @@ final class Coordinator extends RoleState {
             command.reply().accept(new CommandResult.Done());
         } else if (log.memberships().latest().storageId(command.target()) == null) {
             command.reply().accept(new CommandResult.Refused(command.target() + " is no replica"));
+        } else if (log.memberships().latest().suspension(command.target()) != null) {
+            command.reply()
+                    .accept(
+                            new CommandResult.Refused(
+                                    command.target()
+                                            + " is out of service; choose another replica"));
         } else if (transfer.isActive()) {
             command.reply().accept(new CommandResult.Refused("another transfer is under way"));
         } else {
@@ -226,6 +259,7 @@ final class Coordinator extends RoleState {
         if (progress == null) {
             return;
         }
+        boolean isNewStorage = !storageId.equals(progress.storageId());
         switch (message) {
             case ReplicateWriteAck ack -> {
                 if (replication.onAck(sender, ack)) {
@@ -234,8 +268,7 @@ final class Coordinator extends RoleState {
                     failback.review();
                     host.touch();
                 }
-                configurationChanges.readmit(progress);
-                configurationChanges.followPlacement(replication.all());
+                reviewMembers();
             }
             case ReplicateRefusal refusal -> replication.onRefusal(sender, refusal);
             case RoundAnswer(Header header, long round) -> {
@@ -248,6 +281,21 @@ final class Coordinator extends RoleState {
             case Superseded _ -> {
                 // If its epoch were higher, this replica would be a follower by now.
             }
+        }
+        if (isNewStorage) {
+            reviewQuorumContact();
+        }
+    }
+
+    /// Appends the next configuration that the state of the replicas calls for, if there is one.
+    private void reviewMembers() {
+        if (configurationChanges.repeatConfirmed()) {
+            replication.reviewLearners();
+        }
+        if (!transfer.isActive()) {
+            adaptation.review();
+            memberChanges.review();
+            suspensions.review();
         }
     }
 
@@ -307,15 +355,12 @@ final class Coordinator extends RoleState {
         }
         configurationChanges.onConfirmed(watermark);
         deferredReplies.release(watermark, rounds.answered());
-        if (!transfer.isActive()) {
-            for (Progress progress : replication.all()) {
-                configurationChanges.readmit(progress);
-            }
+        if (countedConfiguration != log.memberships().firstIndex()) {
+            countedConfiguration = log.memberships().firstIndex();
+            reviewQuorumContact();
+            failback.review();
         }
-        if (configurationChanges.repeatConfirmed()) {
-            replication.reviewLearners();
-        }
-        configurationChanges.followPlacement(replication.all());
+        reviewMembers();
         upgrade.review();
         host.touch();
     }
@@ -323,8 +368,9 @@ final class Coordinator extends RoleState {
     /// Reports a configured quorum that differs from the one in the log, which counts.
     private void checkConfiguredQuorum() {
         Configuration logged = log.memberships().latest();
-        Quorum configured = host.settings().quorum().quorum(logged.members().size());
-        if (!configured.equals(logged.quorum())) {
+        Quorum configured = host.settings().quorumOf(logged.members().size());
+        if (!configured.equals(logged.quorum())
+                && log.adaptation().mode() == AdaptationPolicy.Mode.OFF) {
             host.record(
                     new EngineEvent.ConfigurationDiffers(
                             host.partition(), configured.toString(), logged.quorum().toString()));
@@ -335,20 +381,25 @@ final class Coordinator extends RoleState {
 
     @Override
     void onContactChanged() {
+        reviewQuorumContact();
+        reviewMembers();
+        upgrade.review();
+        failback.review();
+    }
+
+    private void reviewQuorumContact() {
         boolean isQuorum = replica.quorumContact.isQuorum();
         if (isQuorum != available) {
             available = isQuorum;
             host.record(new EngineEvent.QuorumChanged(host.partition(), epoch, isQuorum));
-            if (isQuorum) {
-                claimEndsAt = Long.MAX_VALUE;
-                setClaim(true);
-            } else {
-                claimEndsAt = host.now() + host.timings().detectorNanos();
-                host.wakeBy(claimEndsAt);
-            }
         }
-        upgrade.review();
-        failback.review();
+        if (isQuorum || replica.quorumContact.canAdapt()) {
+            claimEndsAt = Long.MAX_VALUE;
+            setClaim(true);
+        } else if (claims && claimEndsAt == Long.MAX_VALUE) {
+            claimEndsAt = host.now() + host.timings().detectorNanos();
+            host.wakeBy(claimEndsAt);
+        }
     }
 
     private void setClaim(boolean value) {
@@ -361,7 +412,6 @@ final class Coordinator extends RoleState {
     @Override
     void onPlaced() {
         replication.reviewLearners();
-        configurationChanges.followPlacement(replication.all());
     }
 
     @Override
@@ -397,6 +447,7 @@ final class Coordinator extends RoleState {
         upgrade.review();
         failback.onTimer(nowNanos);
         transfer.onTimer(nowNanos).forEach(this::onExecute);
+        reviewMembers();
     }
 
     private void expireWrites(long nowNanos) {
@@ -445,6 +496,11 @@ final class Coordinator extends RoleState {
     @Override
     @Nullable Progress progress(NodeId node) {
         return replication.of(node);
+    }
+
+    @Override
+    Degradation degradation(NodeId node) {
+        return replication.degradation(node);
     }
 
     @Override

@@ -33,7 +33,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// A replica that copies the coordinator's log and promises epochs.
@@ -63,6 +62,9 @@ final class Follower extends RoleState {
     /// Whether a sync has succeeded since the last acknowledgement.
     private boolean synced;
 
+    /// Whether the last acknowledgement reported damage.
+    private boolean reportedDamage;
+
     /// The candidate that waits for the answer to its request for a promise.
     private @Nullable Incarnation candidate;
 
@@ -84,7 +86,7 @@ final class Follower extends RoleState {
                         failedTakeovers,
                         failures -> Candidate.start(replica, Reason.TAKEOVER, failures));
         learnerCatchUp = new LearnerCatchUp(log, host, replica.detector, replica.leadership);
-        removalTimer = new RemovalTimer(log, host, replica.leadership);
+        removalTimer = new RemovalTimer(log, host);
     }
 
     @Override
@@ -124,7 +126,7 @@ final class Follower extends RoleState {
                     host.send(sender.node(), Lane.CONTROL, new RoundAnswer(log.header(), round));
             case TransferConsent(_, boolean placed) -> onConsent(placed);
             case MemoryLost(_, long acknowledged) -> onMemoryLost(sender, acknowledged);
-            case RemovalConsent(_, UUID removed) -> onRemovalConsent(removed);
+            case RemovalConsent _ -> throw log.violation("not a message for a role: " + message);
         }
         checkVote();
     }
@@ -301,24 +303,9 @@ final class Follower extends RoleState {
         if (log.lastIndex() >= acknowledged) {
             return;
         }
-        becomeBlank(
+        String reason =
                 "%s has seen index %d here, now the last one is %d"
-                        .formatted(sender, acknowledged, log.lastIndex()));
-    }
-
-    private void onRemovalConsent(UUID removed) {
-        if (!removed.equals(log.storageId())) {
-            return;
-        }
-        if (log.isPlacedOn(host.self())) {
-            // The layout has changed once more, but the coordinator will ignore this replica.
-            becomeBlank("it was removed, and a later layout wants it here again");
-        } else {
-            host.remove();
-        }
-    }
-
-    private void becomeBlank(String reason) {
+                        .formatted(sender, acknowledged, log.lastIndex());
         host.record(new EngineEvent.BecameBlank(host.partition(), reason));
         log.format();
         matched = 0;
@@ -329,8 +316,9 @@ final class Follower extends RoleState {
 
     /// Reports that a readmitted replica votes again.
     private void checkVote() {
-        if (!isVoter && log.isVoter()) {
-            isVoter = true;
+        boolean wasVoter = isVoter;
+        isVoter = log.memberships().names(host.self(), log.storageId());
+        if (isVoter && !wasVoter) {
             host.record(new EngineEvent.BecameVoter(host.partition()));
             review();
         }
@@ -416,6 +404,11 @@ final class Follower extends RoleState {
     /// Acknowledges the entries that are durable and matched.
     @Override
     void endTurn() {
+        boolean damaged = !log.repair().isWhole();
+        if (damaged != reportedDamage && matched > 0 && matchedEpoch == log.promised()) {
+            Incarnation coordinator = replica.leadership.coordinatorOf(matchedEpoch);
+            ackTo = coordinator == null ? ackTo : coordinator.node();
+        }
         NodeId to = ackTo;
         boolean isDue = !log.awaitsSync() || (synced && log.isEpochDurable());
         if (to == null || !isDue) {
@@ -425,12 +418,13 @@ final class Follower extends RoleState {
         if (!log.awaitsSync()) {
             ackTo = null;
         }
+        reportedDamage = damaged;
         long durable = log.durableIndex();
         long index = Math.min(durable, matched);
         host.send(
                 to,
                 Lane.CONTROL,
-                new ReplicateWriteAck(log.header(matchedEpoch), index, log.lastIndex()));
+                new ReplicateWriteAck(log.header(matchedEpoch), index, log.lastIndex(), damaged));
     }
 
     // ---- requests ----
@@ -473,7 +467,10 @@ final class Follower extends RoleState {
                 command instanceof AdminCommand.TransferCoordinator transfer
                         && transfer.forced()
                         && transfer.target().equals(host.self());
-        if (!forcedHere) {
+        if (command instanceof AdminCommand.SyncReplica) {
+            catchUp.hurry();
+            command.reply().accept(new CommandResult.Done());
+        } else if (!forcedHere) {
             super.onCommand(command);
         } else if (!log.isVoter() || !log.repair().isWhole()) {
             command.reply()

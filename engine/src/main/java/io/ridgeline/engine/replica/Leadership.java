@@ -70,11 +70,13 @@ final class Leadership {
 
     /// {@return the other node that coordinates the partition; null if it is not known}
     @Nullable NodeId coordinator() {
-        if (coordinator != null && coordinatorEpoch >= log.promised()) {
-            return coordinator.node();
-        }
         @Nullable NodeId best = null;
         long epoch = log.promised();
+        if (coordinator != null && coordinatorEpoch >= epoch) {
+            // A former member learns of later coordinators only from their claims.
+            best = coordinator.node();
+            epoch = coordinatorEpoch + 1;
+        }
         for (Map.Entry<NodeId, Claim> each : claims.entrySet()) {
             Claim claim = each.getValue();
             if (claim.phase() == Phase.COORDINATING && claim.epoch() >= epoch) {

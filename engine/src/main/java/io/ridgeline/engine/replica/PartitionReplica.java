@@ -3,6 +3,7 @@ package io.ridgeline.engine.replica;
 import io.ridgeline.engine.AdminCommand;
 import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.CommandResult;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.ExecuteTransaction;
 import io.ridgeline.engine.PartitionStatus;
@@ -21,6 +22,7 @@ import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.FromCoordinator;
+import io.ridgeline.engine.message.FromCoordinator.RemovalConsent;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.Phase;
 import io.ridgeline.engine.message.PartitionMessage;
@@ -36,6 +38,7 @@ import io.ridgeline.engine.message.Takeover.TakeoverPromise;
 import io.ridgeline.engine.message.Takeover.TakeoverRefusal;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
 import io.ridgeline.engine.message.ToCoordinator;
+import io.ridgeline.engine.message.ToCoordinator.RemovalRequest;
 import io.ridgeline.engine.message.ToCoordinator.Superseded;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
@@ -60,8 +63,8 @@ import org.jspecify.annotations.Nullable;
 /// Invariants: the promised epoch never falls; the watermark never falls, and entries at or below
 /// it are never dropped; each epoch has at most one coordinator.
 public final class PartitionReplica {
-    /// An operator raises the history by one in each last-resort repair.
-    private static final int HISTORY_STEP_MAX = 1_000;
+    /// More than a thousand recoveries would add up to; a larger step is a bug or an attack.
+    private static final int HISTORY_STEP_MAX = 10_000_000;
 
     final ReplicaHost host;
     final FailureDetector detector;
@@ -73,7 +76,11 @@ public final class PartitionReplica {
 
     private final WaitingReads waitingReads;
     private final PageServer pageServer;
+    private final Recovery recovery;
     private RoleState role;
+
+    /// The highest history that another replica has mentioned.
+    private int heardHistory;
 
     /// The index of the watermark up to which requests are answered.
     private long answeredIndex;
@@ -89,7 +96,8 @@ public final class PartitionReplica {
         this.leadership = new Leadership(log, host, detector);
         this.deposedWrites = new DeposedWrites(log, host);
         this.waitingReads = new WaitingReads(log, host);
-        this.quorumContact = new QuorumContact(log, host, detector);
+        this.quorumContact = new QuorumContact(log, host, detector, node -> role().progress(node));
+        this.recovery = new Recovery(this);
         this.pageServer = new PageServer(log, host);
         this.failbackDelay = new FailbackDelay(host.timings().transferHoldNanos());
         this.answeredIndex = log.watermark().index();
@@ -100,6 +108,7 @@ public final class PartitionReplica {
     public void start() {
         log.repair().start();
         log.savePromiseOfLastEntry();
+        log.enterForkedHistory();
         if (log.condition() instanceof Condition.Blank
                 && log.lastIndex() == 0
                 && log.promised() > 0) {
@@ -123,11 +132,12 @@ public final class PartitionReplica {
                             .formatted(message.epoch(), history, log.promised(), log.history()));
             return;
         }
-        if (history != log.history()) {
+        if (history != log.history() && !joinHistory(history)) {
             onOtherHistory(sender, message, history);
             return;
         }
         switch (message) {
+            case RemovalConsent consent -> onRemovalConsent(consent);
             case FromCoordinator command -> {
                 if (tryFollow(sender, command)) {
                     role.onCoordinatorMessage(sender, command);
@@ -135,7 +145,8 @@ public final class PartitionReplica {
             }
             case ToCoordinator answer -> {
                 yieldTo(answer.epoch());
-                if (answer.epoch() == log.promised()) {
+                // No coordinator tells a former member its epoch.
+                if (answer.epoch() == log.promised() || answer instanceof RemovalRequest) {
                     role.onReplicaMessage(sender, answer);
                 }
             }
@@ -164,6 +175,7 @@ public final class PartitionReplica {
             }
             case PollAnswer answer -> {
                 yieldTo(answer.epoch());
+                recovery.onPollAnswer(sender, answer);
                 role.onPollAnswer(sender, answer);
             }
             case PollHandover turn -> {
@@ -211,16 +223,39 @@ public final class PartitionReplica {
         }
     }
 
-    private void onOtherHistory(Incarnation sender, PartitionMessage message, int history) {
-        if (log.joinHistory(history)) {
-            return;
+    /// Deletes this replica, even if it has stopped. The coordinator of a later epoch may count on
+    /// it again, but only after it has accepted that epoch.
+    private void onRemovalConsent(RemovalConsent consent) {
+        if (consent.removed().equals(log.storageId())
+                && consent.epoch() >= log.promised()
+                && !isFenced()) {
+            host.remove();
         }
+    }
+
+    /// {@return whether this replica has joined a higher history, because it has nothing to lose}
+    private boolean joinHistory(int history) {
+        if (role.role() != Role.FOLLOWING || !log.joinHistory(history)) {
+            return false;
+        }
+        host.publish();
+        return true;
+    }
+
+    /// A last-resort recovery went on without this replica (F3).
+    private void fence(int history) {
+        heardHistory = Math.max(heardHistory, history);
+        if (!isStopped() && log.lastIndex() > 0) {
+            host.record(new EngineEvent.Fenced(host.partition()));
+            stop(new Fenced(this), Cause.PARTITION_STOPPED);
+            recovery.onHalted("the partition was recovered on another node; repeat the dry run");
+        }
+    }
+
+    private void onOtherHistory(Incarnation sender, PartitionMessage message, int history) {
         recordRefused(sender.node(), message, "history " + history + ", ours is " + log.history());
         if (history > log.history()) {
-            // A last-resort repair went on without this replica, which must be rebuilt.
-            halt(
-                    "history " + history + " exists, this replica is of " + log.history(),
-                    Cause.PARTITION_STOPPED);
+            fence(history);
         } else if (!(message instanceof Superseded)) {
             host.send(sender.node(), Lane.CONTROL, new Superseded(log.header(), message.epoch()));
         }
@@ -345,8 +380,12 @@ public final class PartitionReplica {
     ///   repeats every change until this node has heard it; otherwise it may have withdrawn the
     ///   claim already
     public void onDigest(Incarnation sender, DigestEntry entry, boolean knowsUs) {
-        if (entry.history() != log.history() || log.isFarAbove(entry.epoch())) {
+        int ahead = entry.history() - log.history();
+        if (ahead < 0 || ahead > HISTORY_STEP_MAX || log.isFarAbove(entry.epoch())) {
             return;
+        }
+        if (ahead > 0 && !joinHistory(entry.history())) {
+            fence(entry.history());
         }
         if (knowsUs || entry.phase() == Phase.NONE) {
             leadership.onDigest(sender.node(), entry.epoch(), entry.phase());
@@ -386,7 +425,7 @@ public final class PartitionReplica {
         log.place(nodes);
         role.onPlaced();
         role.onContactChanged();
-        host.touch();
+        host.publish();
     }
 
     // ---- requests ----
@@ -415,7 +454,36 @@ public final class PartitionReplica {
 
     /// Executes an operator's command.
     public void onCommand(AdminCommand command) {
-        role.onCommand(command);
+        if (command instanceof AdminCommand.Recover recover) {
+            recovery.onCommand(recover);
+        } else if (command instanceof AdminCommand.Rejoin rejoin) {
+            rejoin.reply().accept(rejoin(rejoin));
+        } else if (command instanceof AdminCommand.SyncReplica && isStopped()) {
+            command.reply()
+                    .accept(
+                            new CommandResult.Refused(
+                                    isFenced()
+                                            ? role.stopReason()
+                                            : "the replica has stopped (%s); restart its node, or rebuild it"
+                                                    .formatted(role.stopReason())));
+        } else {
+            role.onCommand(command);
+        }
+    }
+
+    private CommandResult rejoin(AdminCommand.Rejoin command) {
+        if (!isFenced()) {
+            return new CommandResult.Refused(
+                    "the replica on this node is not fenced; see the status");
+        } else if (!log.last().equals(command.expectedLast())) {
+            return new CommandResult.Refused(
+                    "the log has changed since its export; export it again");
+        } else if (!leadership.isLed()) {
+            return new CommandResult.Refused(
+                    "the recovered partition has no coordinator, so this may be its last copy; start the other replicas first");
+        }
+        host.remove();
+        return new CommandResult.Done();
     }
 
     /// Forwards a write to the coordinator, or refuses it.
@@ -516,6 +584,8 @@ public final class PartitionReplica {
         if (!isStopped()) {
             log.onSynced(whole);
             role.onSynced();
+        } else {
+            recovery.onSynced(whole);
         }
     }
 
@@ -525,6 +595,7 @@ public final class PartitionReplica {
         waitingReads.onTimer(nowNanos, coordinator());
         log.repair().onTimer(nowNanos);
         role.onTimer(nowNanos);
+        recovery.onTimer(nowNanos);
     }
 
     /// Sends the messages that were gathered in this turn.
@@ -594,12 +665,27 @@ public final class PartitionReplica {
     ///
     /// @param cause what writers are told whose outcome is not known
     public void halt(String reason, Cause cause) {
-        if (!isStopped()) {
-            role.onHalted(cause);
-            deposedWrites.onHalted(cause);
-            waitingReads.onHalted();
-            become(new Stopped(this, reason));
+        recovery.onHalted(reason);
+        if (!(role instanceof Stopped)) {
+            stop(new Stopped(this, reason), cause);
         }
+    }
+
+    /// Answers all waiting requests, and takes a role that does not act.
+    void stop(RoleState stopped, Cause cause) {
+        role.onHalted(cause);
+        deposedWrites.onHalted(cause);
+        waitingReads.onHalted();
+        become(stopped);
+    }
+
+    boolean isFenced() {
+        return role instanceof Fenced;
+    }
+
+    /// {@return the highest history of this replica and those that it has heard of}
+    int highestHistory() {
+        return Math.max(log.history(), heardHistory);
     }
 
     private boolean isStopped() {
@@ -659,25 +745,25 @@ public final class PartitionReplica {
                 watermark,
                 lastSequence,
                 role.role(),
-                log.isReadable(),
-                log.skipped());
+                log.isReadable() && log.isInService() && heardHistory <= log.history(),
+                log.skipped(),
+                log.forks(),
+                log.quorumInUse());
     }
 
     /// {@return the state of this replica for operators}
     public PartitionStatus status() {
-        int write = 0;
-        int takeover = 0;
+
         int logVersion = 0;
         SortedMap<NodeId, ReplicaStatus> replicas = new TreeMap<>();
         if (log.memberships().isEmpty() || isCoordinating()) {
             for (NodeId node : log.placement().nodes()) {
-                replicas.put(node, status(node, false, new UUID(0, 0)));
+                replicas.put(node, status(node, false, Member.NO_STORAGE));
             }
         }
         if (!log.memberships().isEmpty()) {
             Configuration configuration = log.memberships().latest();
-            write = configuration.quorum().write();
-            takeover = configuration.quorum().takeover();
+
             logVersion = configuration.logVersion();
             for (Member member : configuration.members()) {
                 replicas.put(member.node(), status(member.node(), true, member.storageId()));
@@ -695,13 +781,15 @@ public final class PartitionReplica {
                 log.durableIndex(),
                 log.watermark(),
                 log.confirmedSequence(),
-                write,
-                takeover,
+                log.nextSequence(),
+                log.quorumInUse(),
                 logVersion,
                 role.pendingWrites(),
                 log.repair().damagedEntries(),
                 List.copyOf(replicas.values()),
-                role.stopReason());
+                role.stopReason(),
+                log.forks(),
+                isFenced());
     }
 
     private ReplicaStatus status(NodeId node, boolean member, UUID storageId) {
@@ -709,13 +797,13 @@ public final class PartitionReplica {
         boolean alive = self || detector.isAlive(node);
         long durable = -1;
         long lag = -1;
-        boolean degraded = false;
+
         if (isCoordinating()) {
             Progress progress = role.progress(node);
             durable = self ? log.durableIndex() : progress == null ? 0 : progress.acked();
             lag = log.lastIndex() - durable;
-            degraded = progress != null && (!progress.isLevel() || !alive);
         }
-        return new ReplicaStatus(node, member, storageId, alive, durable, lag, degraded);
+        return new ReplicaStatus(
+                node, member, storageId, alive, durable, lag, role.degradation(node));
     }
 }

@@ -7,19 +7,18 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.transport.Lane;
 
 /// Asks the coordinator for the consent to remove this replica, as long as a layout wants the
-/// partition on other nodes (N7).
+/// partition on other nodes (N8).
 ///
 /// The replica cannot decide this alone: a configuration that it has not heard of may name it.
 final class RemovalTimer {
     private final ReplicaLog log;
     private final ReplicaContext context;
-    private final Leadership leadership;
+
     private long requestAt = Long.MAX_VALUE;
 
-    RemovalTimer(ReplicaLog log, ReplicaContext context, Leadership leadership) {
+    RemovalTimer(ReplicaLog log, ReplicaContext context) {
         this.log = log;
         this.context = context;
-        this.leadership = leadership;
     }
 
     /// Starts or stops, after a layout may have changed the placement.
@@ -38,12 +37,9 @@ final class RemovalTimer {
         }
         if (nowNanos >= requestAt) {
             requestAt = nowNanos + context.timings().detectorNanos();
-            NodeId coordinator = leadership.coordinator();
-            if (coordinator != null) {
-                context.send(
-                        coordinator,
-                        Lane.CONTROL,
-                        new RemovalRequest(log.header(leadership.epoch())));
+            // One of them coordinates once the partition has moved.
+            for (NodeId node : log.placement().nodes()) {
+                context.send(node, Lane.CONTROL, new RemovalRequest(log.header()));
             }
         }
         context.wakeBy(requestAt);

@@ -11,8 +11,14 @@ import io.ridgeline.spi.NodeId;
 /// The services of the shard that only a replica and its roles use, not their parts.
 public interface ReplicaHost extends ReplicaContext {
 
-    /// Removes this replica with its log at the end of the turn.
+    /// Stops this replica, and deletes its log at the end of the turn. If the partition should be
+    /// on this node, an empty replica takes its place.
     void remove();
+
+    /// Counts copied bytes against the rate limit of the shard.
+    ///
+    /// @return the time at which the replica may copy more
+    long chargeCopy(long bytes);
 
     /// {@return the budget for recent entries of all coordinators of the shard}
     ByteBudget recentBytes();

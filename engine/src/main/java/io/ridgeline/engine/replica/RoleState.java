@@ -4,6 +4,7 @@ import io.ridgeline.engine.AdminCommand;
 import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.CommandResult;
 import io.ridgeline.engine.ExecuteTransaction;
+import io.ridgeline.engine.PartitionStatus.Degradation;
 import io.ridgeline.engine.ReadIndexRequest;
 import io.ridgeline.engine.Role;
 import io.ridgeline.engine.coordinator.Progress;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Messages arrive here after the replica has checked history, sender and epoch. Each role
 /// overrides the handlers that concern it; messages of an earlier role are ignored. A handler that
 /// ends the role calls [PartitionReplica#become], after which the old role does nothing more.
-abstract sealed class RoleState permits Follower, Candidate, Coordinator, Stopped {
+abstract sealed class RoleState permits Follower, Candidate, Coordinator, Stopped, Fenced {
     final PartitionReplica replica;
     final ReplicaHost host;
     final ReplicaLog log;
@@ -170,6 +171,11 @@ abstract sealed class RoleState permits Follower, Candidate, Coordinator, Stoppe
     /// {@return the progress of another replica, if this one coordinates}
     @Nullable Progress progress(NodeId node) {
         return null;
+    }
+
+    /// {@return why a replica is no intact copy, if this one coordinates}
+    Degradation degradation(NodeId node) {
+        return Degradation.NONE;
     }
 
     /// {@return the reason why the partition has stopped; empty if it has not}

@@ -7,7 +7,7 @@ import io.ridgeline.engine.ReadIndexResult;
 import io.ridgeline.engine.Role;
 
 /// A replica that no longer takes part: its disk has failed, an invariant was violated, or a newer
-/// incarnation of the node or a higher history exists.
+/// incarnation of the node exists.
 final class Stopped extends RoleState {
     private final String reason;
 

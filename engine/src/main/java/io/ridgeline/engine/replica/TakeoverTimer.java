@@ -180,7 +180,7 @@ final class TakeoverTimer {
         answers.put(sender.node(), answer);
         if (log.memberships().isEmpty()) {
             decideFirst();
-        } else if (log.memberships().holdsPoll(this::consent)) {
+        } else if (log.canCoordinateWith(this::consent)) {
             decide();
         }
     }

@@ -1,5 +1,6 @@
 package io.ridgeline.engine.replica;
 
+import io.ridgeline.engine.Fork;
 import io.ridgeline.engine.ReadIndexRequest;
 import io.ridgeline.engine.ReadIndexRequest.Level.Session;
 import io.ridgeline.engine.ReadIndexResult;
@@ -34,7 +35,8 @@ final class WaitingReads {
 
     /// Answers a read once the events that the caller has seen are confirmed here.
     void addSession(ReadIndexRequest request, Session session) {
-        if (session.history() != log.history()) {
+        if (session.sequence()
+                > Fork.lastSharedSequence(log.forks(), session.history(), log.history())) {
             request.answer(new ReadIndexResult.OtherHistory(context.partition(), log.history()));
         } else {
             add(new WaitingRead(request, session.sequence(), 0));

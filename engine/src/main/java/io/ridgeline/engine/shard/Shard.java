@@ -99,6 +99,13 @@ public final class Shard {
     /// The replica of the last append, which is likely to get the next one.
     private @Nullable HostedReplica lastUsed;
 
+    /// Whether logs wait to be deleted or created, at the end of the turn or until the disk has
+    /// space.
+    private boolean hasPendingLogs;
+
+    /// The time at which the rate limit has made up for all bytes that were copied.
+    private long copiedUntil = Long.MIN_VALUE;
+
     private long now;
     private long syncStartedAt = -1;
     private boolean hasJustSynced;
@@ -116,7 +123,7 @@ public final class Shard {
     private record PageRequest(
             HostedReplica replica, Incarnation sender, PartitionSyncRequest request) {}
 
-    /// Opens the replicas that are assigned to this node or have data here.
+    /// Opens the replicas that have data here.
     ///
     /// @param bucket owned by the shard's thread from now on
     /// @param random used only by this shard, for jitter and nonces
@@ -128,7 +135,7 @@ public final class Shard {
         this.recentBytes = new ByteBudget(settings.limits().memory().recent());
         this.bufferedBytes = new ByteBudget(settings.limits().memory().buffered());
         this.placements = settings.replicas();
-        NodeId self = settings.self().node();
+
         this.peers = new PeerSet(settings, ports, opened, new ContactListener(), () -> now);
         this.forwarding =
                 new Forwarding(
@@ -139,25 +146,48 @@ public final class Shard {
                         random.nextLong() >>> 2,
                         () -> now,
                         new LocalExecutor());
-        TreeSet<PartitionId> here = new TreeSet<>(bucket.partitions());
-        settings.replicas()
-                .forEach((partition, nodes) -> {
-                    if (nodes.contains(self)) {
-                        here.add(partition);
-                    }
-                });
-        for (PartitionId partition : here) {
-            @Nullable List<NodeId> nodes = placements.get(partition);
-            // If nothing says which nodes have the partition, another one may have its log.
-            open(partition, new Placement(nodes == null ? List.of(self) : nodes, nodes != null));
-        }
+        List.copyOf(bucket.partitions()).forEach(this::open);
     }
 
-    private HostedReplica open(PartitionId partition, Placement placement) {
+    private HostedReplica open(PartitionId partition) {
+        @Nullable List<NodeId> nodes = placements.get(partition);
+        // If nothing says which nodes have the partition, another one may have its log.
+        Placement placement =
+                new Placement(
+                        nodes == null ? List.of(settings.self().node()) : nodes, nodes != null);
         HostedReplica hosted = new HostedReplica(partition, placement, bucket.open(partition));
         replicas.put(partition, hosted);
         opened.add(hosted.replica);
+        if (nodes != null && layoutVersion > 0) {
+            hosted.call(replica -> replica.onPlaced(nodes));
+        }
         return hosted;
+    }
+
+    /// Deletes the logs of obsolete replicas, and creates those that should be here.
+    private void updateLogs() {
+        hasPendingLogs = false;
+        if (failed || newestIncarnation > 0) {
+            return;
+        }
+        try {
+            for (HostedReplica hosted : List.copyOf(replicas.values())) {
+                if (hosted.isObsolete) {
+                    remove(hosted);
+                }
+            }
+            placements.forEach((partition, nodes) -> {
+                if (nodes.contains(settings.self().node()) && !replicas.containsKey(partition)) {
+                    open(partition).call(PartitionReplica::start);
+                }
+            });
+        } catch (StorageException e) {
+            if (e.kind() == StorageException.Kind.FULL) {
+                hasPendingLogs = true;
+            } else {
+                onStorageFailed(e, now);
+            }
+        }
     }
 
     /// Starts all replicas as followers. Called once, before all other methods.
@@ -169,6 +199,7 @@ public final class Shard {
         peers.start(nodes);
         isStarted = true;
         forEachReplica(PartitionReplica::start);
+        updateLogs();
     }
 
     /// The partitions should be on other nodes from now on. Each coordinator changes the members of
@@ -178,27 +209,22 @@ public final class Shard {
     ///
     /// @param version an older layout than the last one is ignored
     /// @param nodes the nodes that should hold each partition of the bucket
-    /// @throws StorageException kind `FULL` if the disk has no space for a new log; call it again
-    ///   later
     public void onLayout(long version, SortedMap<PartitionId, List<NodeId>> nodes, long nowNanos) {
         now = nowNanos;
         if (version <= layoutVersion || failed) {
             return;
         }
         placements = new TreeMap<>(nodes);
-        for (Map.Entry<PartitionId, List<NodeId>> each : placements.entrySet()) {
-            @Nullable HostedReplica hosted = replicas.get(each.getKey());
-            if (hosted == null && each.getValue().contains(settings.self().node())) {
-                hosted = open(each.getKey(), new Placement(each.getValue(), false));
-                if (isStarted) {
-                    hosted.call(PartitionReplica::start);
-                }
-            }
-            if (hosted != null) {
-                hosted.call(replica -> replica.onPlaced(each.getValue()));
-            }
-        }
         layoutVersion = version;
+        placements.forEach((partition, placed) -> {
+            @Nullable HostedReplica hosted = replicas.get(partition);
+            if (hosted != null) {
+                hosted.call(replica -> replica.onPlaced(placed));
+            }
+        });
+        if (isStarted) {
+            updateLogs();
+        }
     }
 
     // ---- other nodes ----
@@ -403,14 +429,14 @@ public final class Shard {
     /// Sends the messages that were gathered.
     public void endTurn(long nowNanos) {
         now = nowNanos;
+        if (hasPendingLogs) {
+            updateLogs();
+        }
         servePages();
         List<HostedReplica> turn = touched;
         touched = new ArrayList<>();
         for (int i = 0; i < turn.size(); i++) {
             turn.get(i).endTurn();
-            if (turn.get(i).isObsolete) {
-                remove(turn.get(i));
-            }
         }
         peers.flush();
         needsSync = hasJustSynced && !failed && bucket.isDirty();
@@ -422,19 +448,7 @@ public final class Shard {
 
     /// Removes a replica with its log.
     private void remove(HostedReplica hosted) {
-        if (failed || replicas.get(hosted.partition) != hosted) {
-            return;
-        }
-        try {
-            bucket.remove(hosted.partition);
-        } catch (StorageException e) {
-            if (e.kind() != StorageException.Kind.FULL) {
-                onStorageFailed(e, now);
-            }
-            // Tried again whenever the replica is touched.
-            return;
-        }
-        hosted.replica.halt("removed", Cause.PARTITION_STOPPED);
+        bucket.remove(hosted.partition);
         hosted.isRemoved = true;
         replicas.remove(hosted.partition);
         opened.remove(hosted.replica);
@@ -625,8 +639,17 @@ public final class Shard {
 
         @Override
         public void remove() {
+            replica.halt("being deleted", Cause.PARTITION_STOPPED);
             isObsolete = true;
-            touch();
+            hasPendingLogs = true;
+        }
+
+        @Override
+        public long chargeCopy(long bytes) {
+            copiedUntil =
+                    Math.max(copiedUntil, now)
+                            + bytes * 1_000_000_000 / settings.limits().copyBytesPerSecondMax();
+            return copiedUntil;
         }
 
         @Override

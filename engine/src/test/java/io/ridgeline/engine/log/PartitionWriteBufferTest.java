@@ -39,6 +39,7 @@ class PartitionWriteBufferTest {
                 base.hopsMax(),
                 base.behindEntriesMax(),
                 base.epochStepMax(),
+                base.copyBytesPerSecondMax(),
                 base.memory());
     }
 

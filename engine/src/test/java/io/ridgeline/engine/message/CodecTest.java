@@ -125,6 +125,7 @@ class CodecTest {
         all.put("round-request", new RoundRequest(H, 77));
         all.put("round-answer", new RoundAnswer(H, 77));
         all.put("memory-lost", new MemoryLost(H, 12));
+        all.put("ack-damaged", new ReplicateWriteAck(H, 9, 12, true));
         all.put("removal-request", new RemovalRequest(H));
         all.put("removal-consent", new RemovalConsent(H, new UUID(1, 2)));
         all.put(

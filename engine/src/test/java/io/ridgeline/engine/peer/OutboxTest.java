@@ -2,6 +2,7 @@ package io.ridgeline.engine.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.Limits;
 import io.ridgeline.engine.PartitionView;
@@ -55,6 +56,7 @@ class OutboxTest {
                 new UUID(8, 8),
                 new TreeMap<>(),
                 n -> new Quorum(n, n / 2 + 1, n / 2 + 1),
+                AdaptationPolicy.OFF,
                 Limits.DEFAULT,
                 Timings.DEFAULT,
                 Protocol.VERSIONS);

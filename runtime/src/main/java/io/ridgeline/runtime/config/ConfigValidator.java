@@ -32,6 +32,7 @@ final class ConfigValidator {
         check(config.tls());
         check(config.auth());
         check(config.limits());
+        check(config.quorum());
         check(config.timings());
         check(config.faultTolerance(), config.timings());
         config.upgrade().finishAfter().ifPresent(ConfigValidator::checkFinishAfter);
@@ -43,6 +44,17 @@ final class ConfigValidator {
                 "log.level",
                 config.log().level(),
                 "one of " + String.join(", ", LEVELS));
+    }
+
+    private static void check(RidgelineConfig.Quorum quorum) {
+        require(
+                List.of("off", "write", "replicas").contains(quorum.adapt()),
+                "quorum.adapt",
+                quorum.adapt(),
+                "off, write or replicas");
+        number("quorum.min-write", quorum.minWrite(), 1, REPLICAS_MAX);
+        number("quorum.min-replicas", quorum.minReplicas(), 1, REPLICAS_MAX);
+        duration("quorum.adapt-after", quorum.adaptAfter());
     }
 
     private static void check(RidgelineConfig.Tls tls) {
@@ -200,6 +212,7 @@ final class ConfigValidator {
         number("limits.call-appends", limits.callAppends(), 1, 1_000_000);
         size("limits.call-bytes", limits.callBytes(), transaction, Integer.MAX_VALUE);
         number("limits.subscriptions", limits.subscriptions(), 1, 1_000_000);
+        size("limits.copy-rate", limits.copyRate(), 64 << 10, Long.MAX_VALUE);
         require(
                 limits.eventBytes().asLongValue() <= transaction,
                 "limits.event-bytes",

@@ -196,6 +196,11 @@ public interface RidgelineConfig {
         /// The number of open subscriptions.
         @WithDefault("20000")
         int subscriptions();
+
+        /// The bytes per second that this node copies for replicas that are new or being rebuilt.
+        /// It must exceed the rate at which their partitions grow.
+        @WithDefault("64M")
+        MemorySize copyRate();
     }
 
     /// Timeouts and intervals.
@@ -376,5 +381,23 @@ public interface RidgelineConfig {
         /// The id of the quorum policy provider.
         @WithDefault("majority")
         String type();
+
+        /// How quorums adapt while replicas are silent: `off`; `write`, for a lower write quorum;
+        /// or `replicas`, which may also leave them out. Writes are then on fewer disks.
+        @WithDefault("off")
+        String adapt();
+
+        /// The lowest write quorum that adapting may choose, 1 to 7.
+        @WithDefault("2")
+        int minWrite();
+
+        /// The smallest number of replicas that adapting may leave, 1 to 7.
+        @WithDefault("3")
+        int minReplicas();
+
+        /// The time for which replicas must be silent before quorums adapt, unless writes are
+        /// blocked.
+        @WithDefault("10m")
+        Duration adaptAfter();
     }
 }

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.node;
 
+import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.engine.Limits;
 import io.ridgeline.engine.MemoryShares;
 import io.ridgeline.engine.Protocol;
@@ -12,6 +13,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.quorum.QuorumPolicy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.UUID;
@@ -30,6 +32,7 @@ final class EngineSettings {
             RidgelineConfig config,
             Incarnation self,
             int bucket,
+            int buckets,
             UUID clusterId,
             SortedMap<PartitionId, List<NodeId>> replicas,
             QuorumPolicy quorum,
@@ -41,12 +44,21 @@ final class EngineSettings {
                 clusterId,
                 replicas,
                 quorum,
-                limits(config.limits(), replicationBytes, messageBytesMax),
+                adaptation(config.quorum()),
+                limits(config.limits(), buckets, replicationBytes, messageBytesMax),
                 timings(
                         config.timings(),
                         config.faultTolerance().boundTimeout(),
                         config.upgrade().finishAfter()),
                 Protocol.VERSIONS);
+    }
+
+    private static AdaptationPolicy adaptation(RidgelineConfig.Quorum quorum) {
+        return new AdaptationPolicy(
+                AdaptationPolicy.Mode.valueOf(quorum.adapt().toUpperCase(Locale.ROOT)),
+                quorum.minWrite(),
+                quorum.minReplicas(),
+                quorum.adaptAfter().toNanos());
     }
 
     private static Timings timings(
@@ -69,7 +81,10 @@ final class EngineSettings {
     }
 
     private static Limits limits(
-            RidgelineConfig.Limits limits, long replicationBytes, int messageBytesMax) {
+            RidgelineConfig.Limits limits,
+            int buckets,
+            long replicationBytes,
+            int messageBytesMax) {
         Limits base = Limits.DEFAULT;
         return new Limits(
                 PARTITION_WRITES_MAX,
@@ -88,6 +103,7 @@ final class EngineSettings {
                 base.hopsMax(),
                 base.behindEntriesMax(),
                 base.epochStepMax(),
+                limits.copyRate().asLongValue() / buckets,
                 new MemoryShares(replicationBytes / 2, replicationBytes / 4, replicationBytes / 4));
     }
 }

@@ -287,6 +287,7 @@ final class NodeStartup {
                             configuration.values(),
                             self,
                             bucket,
+                            record.buckets(),
                             record.clusterId(),
                             replicas,
                             quorum,

@@ -164,8 +164,26 @@ final class EngineEventLogger {
             case EngineEvent.Skipped e -> warn("skipped event " + e.sequence() + " of {}");
             case EngineEvent.LogVersionRaised e -> info("{}: the log uses version " + e.version());
             case EngineEvent.MembersChanged e -> info("{}: the replicas are " + e.members());
-            case EngineEvent.Readmitted e ->
-                    info("readmitting node " + e.replica() + " to {} after it lost its data");
+            case EngineEvent.ReplicaRemoved _ -> info("deleted the data of {} on this node");
+            case EngineEvent.ReplicaChanged e ->
+                    switch (e.action()) {
+                        case DRAIN -> warn("an operator drained node " + e.replica() + " in {}");
+                        case RETURN -> info("an operator returned node " + e.replica() + " to {}");
+                        case REBUILD -> warn("an operator is rebuilding {} on node " + e.replica());
+                    };
+            case EngineEvent.QuorumAdapted e ->
+                    warn(
+                            "writes to {} now need only %d of %d replicas, because %s do not respond; start or replace them"
+                                    .formatted(
+                                            e.quorum().write(), e.quorum().replicas(), e.silent()));
+            case EngineEvent.Recovered e ->
+                    warn(
+                            "an operator recovered {} from this node alone; acknowledged events after sequence %d may be lost"
+                                    .formatted(e.fork().lastSequence()));
+            case EngineEvent.Fenced _ ->
+                    error(
+                            "{} stopped on this node after a recovery on another one; run 'ridgeline partition rejoin'");
+            case EngineEvent.Readmitted e -> info("readmitted node " + e.replica() + " to {}");
             case EngineEvent.BecameVoter _ -> info("this node votes in {}");
             case EngineEvent.Repaired _ -> info("repaired damaged entries in {}");
             case EngineEvent.QuorumSet e ->

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.ridgeline.engine.EngineEvent;
+import io.ridgeline.engine.QuorumInUse;
 import io.ridgeline.engine.Role;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.memory.MemoryShare;
@@ -97,12 +98,40 @@ public final class NodeMetrics implements ShardLoopListener {
                 "Partitions that this node coordinates",
                 () -> partitions(node).filter(NodeMetrics::isCoordinated).count());
         gauge(
+                "ridgeline.partitions.recovered",
+                "Partitions on this node that have given up events as a last resort",
+                () -> partitions(node).filter(each -> each.published().history() > 0).count());
+        registerQuorums(node);
+        gauge(
                 "ridgeline.watermark.events",
                 "Confirmed events of all partitions",
                 () ->
                         partitions(node)
                                 .mapToLong(each -> each.published().lastSequence() + 1)
                                 .sum());
+    }
+
+    private void registerQuorums(Node node) {
+        Supplier<Stream<QuorumInUse>> quorums =
+                () ->
+                        partitions(node)
+                                .map(each -> each.published().quorum())
+                                .filter(quorum -> quorum.write() > 0);
+        gauge(
+                "ridgeline.quorum.write",
+                "Lowest write quorum of the partitions on this node",
+                () -> quorums.get().mapToInt(QuorumInUse::write).min().orElse(0));
+        for (QuorumInUse.Reduction reduction : QuorumInUse.Reduction.values()) {
+            Gauge.builder(
+                            "ridgeline.quorum.partitions",
+                            () ->
+                                    quorums.get()
+                                            .filter(quorum -> quorum.reduction() == reduction)
+                                            .count())
+                    .description("Partitions on this node, by the reason for a reduced quorum")
+                    .tag("reduction", reduction.name().toLowerCase(Locale.ROOT))
+                    .register(registry);
+        }
     }
 
     /// Registers the counter of denied calls.

@@ -10,7 +10,6 @@ import io.ridgeline.api.v1.FinishUpgradeResponse;
 import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.MemberStatus;
-import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SkipEventResponse;
 import io.ridgeline.api.v1.TransferPartitionRequest;
@@ -155,7 +154,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             RunningNode running,
             SortedMap<PartitionId, io.ridgeline.engine.PartitionStatus> partitions) {
         GetStatusResponse.Builder response = nodeStatus().setCluster(running.clusterId());
-        partitions.values().forEach(each -> response.addPartitions(partition(each)));
+        partitions
+                .values()
+                .forEach(each -> response.addPartitions(PartitionStatusMapper.toMessage(each)));
         for (Member member : running.members()) {
             NodeId name = member.node();
             MemberStatus.Builder status =
@@ -199,21 +200,5 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             return "alive";
         }
         return connected || heard || member.health() == Health.ALIVE ? "suspect" : "down";
-    }
-
-    private static PartitionStatus partition(io.ridgeline.engine.PartitionStatus status) {
-        PartitionStatus.Builder partition =
-                PartitionStatus.newBuilder()
-                        .setPartition(status.partition().value())
-                        .setCoordinator(
-                                status.coordinator() == null ? "" : status.coordinator().name())
-                        .setEpoch(status.epoch())
-                        .setWatermark(status.lastSequence())
-                        .setRole(status.role().name())
-                        .setUnconfirmedEntries(
-                                Math.max(0, status.last().index() - status.watermark().index()))
-                        .setLogVersion(status.logVersion());
-        status.replicas().forEach(replica -> partition.addReplicas(replica.node().name()));
-        return partition.build();
     }
 }

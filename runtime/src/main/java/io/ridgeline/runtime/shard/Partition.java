@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.shard;
 
 import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.QuorumInUse;
 import io.ridgeline.engine.Role;
 import io.ridgeline.engine.SkippedEvents;
 import io.ridgeline.spi.NodeId;
@@ -30,7 +31,16 @@ public final class Partition {
 
     private volatile PartitionView published =
             new PartitionView(
-                    null, 0, 0, LogPosition.NONE, -1, Role.NONE, false, SkippedEvents.NONE);
+                    null,
+                    0,
+                    0,
+                    LogPosition.NONE,
+                    -1,
+                    Role.NONE,
+                    false,
+                    SkippedEvents.NONE,
+                    List.of(),
+                    QuorumInUse.UNKNOWN);
 
     Partition(PartitionId id, ShardLoop loop, List<NodeId> replicas, @Nullable LogReader reader) {
         this.id = id;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.Tag;
 import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.QuorumInUse;
 import io.ridgeline.engine.Role;
 import io.ridgeline.engine.SkippedEvent;
 import io.ridgeline.engine.SkippedEvents;
@@ -64,7 +65,16 @@ class PlaceholderSinkTest {
         QuietLoop.publish(
                 partition,
                 new PartitionView(
-                        null, 0, HISTORY, LogPosition.NONE, 42, Role.FOLLOWING, true, skipped));
+                        null,
+                        0,
+                        HISTORY,
+                        LogPosition.NONE,
+                        42,
+                        Role.FOLLOWING,
+                        true,
+                        skipped,
+                        List.of(),
+                        QuorumInUse.UNKNOWN));
     }
 
     /// Sends all events through a sink, and returns what arrives on the wire.

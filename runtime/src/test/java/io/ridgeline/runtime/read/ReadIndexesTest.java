@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.QuorumInUse;
 import io.ridgeline.engine.ReadIndexRequest;
 import io.ridgeline.engine.ReadIndexRequest.Level;
 import io.ridgeline.engine.ReadIndexResult;
@@ -80,7 +81,9 @@ class ReadIndexesTest {
                         -1,
                         Role.FOLLOWING,
                         true,
-                        SkippedEvents.NONE));
+                        SkippedEvents.NONE,
+                        List.of(),
+                        QuorumInUse.UNKNOWN));
     }
 
     private static ReadIndexResult notCoordinator(@Nullable NodeId coordinator) {

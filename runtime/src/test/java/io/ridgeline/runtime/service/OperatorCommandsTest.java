@@ -9,6 +9,7 @@ import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.TransferPartitionRequest;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.Protocol;
+import io.ridgeline.engine.QuorumInUse;
 import io.ridgeline.engine.Role;
 import io.ridgeline.engine.SkippedEvents;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -132,7 +133,9 @@ class OperatorCommandsTest {
                         41,
                         Role.COORDINATING,
                         true,
-                        SkippedEvents.NONE));
+                        SkippedEvents.NONE,
+                        List.of(),
+                        QuorumInUse.UNKNOWN));
         loop.start();
         assertThat(codeOf(commands.execute(skip(1, 41)))).isEqualTo(ErrorCode.HISTORY_MISMATCH);
         assertThat(codeOf(commands.execute(skip(2, 42)))).isEqualTo(ErrorCode.NOT_FOUND);

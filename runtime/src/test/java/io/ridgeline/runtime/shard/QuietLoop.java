@@ -2,6 +2,7 @@ package io.ridgeline.runtime.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.Limits;
 import io.ridgeline.engine.PartitionView;
@@ -82,6 +83,7 @@ public final class QuietLoop {
                 CLUSTER,
                 replicas,
                 n -> new Quorum(n, n / 2 + 1, n / 2 + 1),
+                AdaptationPolicy.OFF,
                 Limits.DEFAULT,
                 Timings.DEFAULT,
                 Protocol.VERSIONS);

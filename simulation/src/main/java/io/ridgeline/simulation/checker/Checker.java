@@ -34,11 +34,13 @@ public final class Checker implements DiskObserver {
 
     private record IncarnationKey(PartitionId partition, Incarnation incarnation) {}
 
+    private record HistoryKey(PartitionId partition, int history) {}
+
     private record EpochKey(PartitionId partition, long epoch) {}
 
     private final OperationHistory history = new OperationHistory();
     private final SortedMap<PartitionId, LogTree> logs = new TreeMap<>();
-    private final SortedMap<PartitionId, Long> publishedIndexes = new TreeMap<>();
+    private final Map<HistoryKey, Long> publishedIndexes = new HashMap<>();
     private final Map<ReplicaKey, HardState> promises = new HashMap<>();
     private final Map<IncarnationKey, Long> watermarks = new HashMap<>();
     private final Map<EpochKey, Incarnation> coordinators = new HashMap<>();
@@ -51,7 +53,6 @@ public final class Checker implements DiskObserver {
         for (PartitionId partition : partitions) {
             ChosenEvents events = new ChosenEvents(partition, history);
             logs.put(partition, new LogTree(partition, events));
-            publishedIndexes.put(partition, 0L);
         }
     }
 
@@ -73,6 +74,11 @@ public final class Checker implements DiskObserver {
         return log(partition).events();
     }
 
+    /// {@return the history of the chosen log of a partition}
+    public int historyOf(PartitionId partition) {
+        return log(partition).history();
+    }
+
     /// {@return the last chosen index of a partition}
     public long chosenIndex(PartitionId partition) {
         return log(partition).chosenIndex();
@@ -80,7 +86,7 @@ public final class Checker implements DiskObserver {
 
     /// {@return the highest watermark that any node has published for a partition}
     public long publishedIndex(PartitionId partition) {
-        return publishedIndexes.getOrDefault(partition, 0L);
+        return publishedIndexes.getOrDefault(new HistoryKey(partition, historyOf(partition)), 0L);
     }
 
     /// {@return the hash over the log that ends with an entry; −1 if no disk ever had this entry}
@@ -210,7 +216,8 @@ public final class Checker implements DiskObserver {
             return;
         }
         boolean kept =
-                hardState.promisedEpoch() > before.promisedEpoch()
+                hardState.history() > before.history()
+                        || hardState.promisedEpoch() > before.promisedEpoch()
                         || (hardState.promisedEpoch() == before.promisedEpoch()
                                 && hardState.promisedTo().equals(before.promisedTo()));
         if (!kept) {
@@ -241,6 +248,10 @@ public final class Checker implements DiskObserver {
             PrefixHashes prefixHashes) {
         LogPosition watermark = state.watermark();
         LogTree log = log(partition);
+        if (state.history() < log.history()) {
+            // The replica has not heard of the recovery yet, or is fenced.
+            return;
+        }
         checkChosen(incarnation, partition, watermark, prefixHashes);
         long before =
                 watermarks.merge(
@@ -278,7 +289,8 @@ public final class Checker implements DiskObserver {
         if (configuration != null) {
             configurations.onPublished(incarnation, partition, state, configuration, log.events());
         }
-        publishedIndexes.merge(partition, watermark.index(), Math::max);
+        publishedIndexes.merge(
+                new HistoryKey(partition, log.history()), watermark.index(), Math::max);
     }
 
     /// A node has removed its replica of a partition. It may get another one later.

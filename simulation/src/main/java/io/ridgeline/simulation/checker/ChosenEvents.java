@@ -41,6 +41,15 @@ public final class ChosenEvents {
         sequenceEnds.add(nextSequence);
     }
 
+    /// Removes the events after an index, which a last-resort recovery has given up.
+    void giveUpAfter(long index) {
+        nextSequence = sequenceEnd(index);
+        sequenceEnds.subList((int) index, sequenceEnds.size()).clear();
+        transactions.removeIf(entry -> entry.index() > index);
+        byId.values().removeIf(entry -> entry.index() > index);
+        lastVersions.values().forEach(versions -> versions.removeIf(at -> at.index() > index));
+    }
+
     private void onTransaction(Entry entry, Transaction transaction) {
         if (transaction.firstSequence() != nextSequence) {
             throw new Violation(

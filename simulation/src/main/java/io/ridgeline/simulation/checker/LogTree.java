@@ -1,5 +1,6 @@
 package io.ridgeline.simulation.checker;
 
+import io.ridgeline.engine.Fork;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
@@ -30,6 +31,10 @@ final class LogTree {
     private final TreeMap<Long, LogTreeEntry> chosenDirectly = new TreeMap<>();
     private final Set<UUID> named = new HashSet<>();
     private final ChosenEvents events;
+    private int history;
+
+    /// The epoch of the last recovery. Entries of earlier epochs that it did not keep are given up.
+    private long forkEpoch;
 
     LogTree(PartitionId partition, ChosenEvents events) {
         this.partition = partition;
@@ -38,6 +43,11 @@ final class LogTree {
 
     ChosenEvents events() {
         return events;
+    }
+
+    /// {@return the history that the chosen log belongs to}
+    int history() {
+        return history;
     }
 
     long chosenIndex() {
@@ -136,7 +146,10 @@ final class LogTree {
                 entry.kind() == EntryKind.CONFIGURATION
                         ? LogTreeConfiguration.read(entry, before)
                         : before;
-        if (entry.kind() == EntryKind.CONFIGURATION && before != null) {
+        if (entry.kind() == EntryKind.CONFIGURATION
+                && before != null
+                && configuration != null
+                && !configuration.isFork()) {
             requireNoPendingChange(node, entry, before);
         }
         if (entry.kind() == EntryKind.CONFIGURATION && configuration != null) {
@@ -156,10 +169,10 @@ final class LogTree {
         }
     }
 
-    /// Configurations change one at a time, and not before the epoch start is confirmed (C10).
+    /// Configurations change one at a time (C10).
     private void requireNoPendingChange(int node, Entry entry, LogTreeConfiguration before) {
         @Nullable LogTreeEntry start = epochStarts.get(entry.epoch());
-        if (start == null || !start.chosen || !isChosen(before)) {
+        if (start == null || !isChosen(before)) {
             throw new Violation(
                     "one change at a time",
                     "node %d appends %s to partition %s; the last chosen index is %d"
@@ -245,11 +258,13 @@ final class LogTree {
 
     private boolean hasQuorum(LogTreeEntry treeEntry) {
         @Nullable LogTreeConfiguration now = treeEntry.configuration;
-        if (now == null || now.countMembers(treeEntry.holders) < now.write()) {
+        if (now == null
+                || (!treeEntry.chosen && treeEntry.epoch() < forkEpoch)
+                || now.countMembers(treeEntry.holders) < now.write()) {
             return false;
         }
         @Nullable LogTreeConfiguration before = now.previous();
-        if (before == null || isChosen(now)) {
+        if (before == null || now.isFork() || isChosen(now)) {
             return true;
         }
         return before.countMembers(treeEntry.holders) >= before.replicas() - before.takeover() + 1;
@@ -268,6 +283,11 @@ final class LogTree {
             at = at.parent;
         }
         long from = at == null ? 0 : at.index();
+        @Nullable LogTreeConfiguration configuration = treeEntry.configuration;
+        if (configuration != null && configuration.isFork() && configuration.index() > from) {
+            giveUpAfter(from, configuration.forks().getLast());
+            forkEpoch = configuration.epoch();
+        }
         if (from != chosen.size()) {
             throw new Violation(
                     "one chosen log",
@@ -288,5 +308,21 @@ final class LogTree {
         for (LogTreeEntry start : later.values()) {
             requireContained(start, treeEntry);
         }
+    }
+
+    /// A recovery gives up the chosen entries that its replica lacks, but none before its fork.
+    private void giveUpAfter(long index, Fork fork) {
+        if (events.sequenceEnd(index) <= fork.lastSequence()) {
+            throw new Violation(
+                    "recovery loses only events after the fork",
+                    "partition %s: %s, but the histories share only %d events"
+                            .formatted(partition, fork, events.sequenceEnd(index)));
+        }
+        while (chosen.size() > index) {
+            chosen.removeLast().chosen = false;
+        }
+        chosenDirectly.values().removeIf(entry -> !entry.chosen);
+        events.giveUpAfter(index);
+        history = fork.newHistory();
     }
 }

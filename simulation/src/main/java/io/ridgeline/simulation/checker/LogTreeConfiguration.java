@@ -1,5 +1,6 @@
 package io.ridgeline.simulation.checker;
 
+import io.ridgeline.engine.Fork;
 import io.ridgeline.engine.SkippedEvents;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.Member;
@@ -21,6 +22,7 @@ record LogTreeConfiguration(
         int takeover,
         int logVersion,
         SkippedEvents skipped,
+        List<Fork> forks,
         @Nullable LogTreeConfiguration previous) {
     LogTreeConfiguration {
         storageIds = List.copyOf(storageIds);
@@ -36,6 +38,7 @@ record LogTreeConfiguration(
                 configuration.quorum().takeover(),
                 configuration.logVersion(),
                 configuration.skipped(),
+                configuration.forks(),
                 previous);
     }
 
@@ -47,6 +50,11 @@ record LogTreeConfiguration(
             }
         }
         return count;
+    }
+
+    /// {@return whether a last-resort recovery has written it}
+    boolean isFork() {
+        return previous != null && forks.size() > previous.forks.size();
     }
 
     int replicas() {

@@ -123,6 +123,12 @@ public final class Operation {
         return chosen;
     }
 
+    /// {@return whether a node has acknowledged it, even if the answer was lost on its way}
+    public boolean isAcknowledged() {
+        return attempts.stream()
+                .anyMatch(attempt -> attempt.result instanceof AppendResult.Appended);
+    }
+
     void choose(Entry entry) {
         chosen = entry;
     }

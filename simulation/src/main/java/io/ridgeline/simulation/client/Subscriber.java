@@ -19,6 +19,7 @@ public final class Subscriber {
     private final ReadChecker reads;
     private int replica;
     private long next;
+    private int history;
 
     public Subscriber(SimCluster cluster, PartitionId partition) {
         this.cluster = cluster;
@@ -38,8 +39,17 @@ public final class Subscriber {
         SimNode node = replicas.get(replica % replicas.size());
         long before = next;
         @Nullable PartitionView state = node.published(partition);
-        if (node.isUp() && state != null && state.readable() && state.lastSequence() >= next) {
-            next = reads.readForward(node, partition, next, state.watermark().index());
+        if (node.isUp()
+                && state != null
+                && state.readable()
+                && state.history() >= cluster.checker().historyOf(partition)) {
+            // After a recovery, a position beyond the fork is refused, and the subscriber goes
+            // back.
+            next = Math.min(next - 1, state.lastSharedSequence(history)) + 1;
+            history = state.history();
+            if (state.lastSequence() >= next) {
+                next = reads.readForward(node, partition, next, state.watermark().index());
+            }
         }
         if (next == before && random.chance(0.3)) {
             replica++;

@@ -1,6 +1,7 @@
 package io.ridgeline.simulation.cluster;
 
 import io.ridgeline.engine.AdminCommand;
+import io.ridgeline.engine.AdminCommand.ChangeReplica.Action;
 import io.ridgeline.engine.CommandResult;
 import io.ridgeline.simulation.plan.Fault;
 import io.ridgeline.simulation.time.EventQueue;
@@ -82,6 +83,11 @@ public final class FaultInjector {
                     injectDataLoss(fault, target);
             case CLOCK_JUMP -> target.jumpClock((long) ((fault.amount() - 0.6) * 100_000));
             case MOVE_PARTITION -> move(fault);
+            case REBUILD_REPLICA -> changeReplica(partitionOf(fault), other, Action.REBUILD);
+            case DRAIN_REPLICA -> {
+                changeReplica(partitionOf(fault), other, Action.DRAIN);
+                queue.after(fault.forNanos(), () -> keepReturning(partitionOf(fault), other));
+            }
             case TRANSFER, FORCED_TRANSFER, CHANGE_QUORUM, SKIP_EVENT, FINISH_UPGRADE ->
                     command(fault, target, other);
         }
@@ -256,11 +262,28 @@ public final class FaultInjector {
         }
         SeededRandom random = cluster.split("move", (int) (fault.atNanos() / 1_000_000));
         List<SimNode> on = new ArrayList<>(cluster.nodes());
-        int count = random.between(1, Math.min(on.size(), 5));
+        int count =
+                random.between(cluster.plan().lostDisksMax() > 0 ? 3 : 1, Math.min(on.size(), 5));
         while (on.size() > count) {
             on.remove(random.between(0, on.size() - 1));
         }
         cluster.place(partition, on, random);
+    }
+
+    private void changeReplica(PartitionId partition, SimNode node, Action action) {
+        @Nullable SimNode coordinator = cluster.coordinatorOf(partition);
+        if (coordinator != null) {
+            cluster.command(
+                    coordinator,
+                    new AdminCommand.ChangeReplica(
+                            partition, node.id(), action, false, this::onReply));
+        }
+    }
+
+    /// Never stops, because a later coordinator may adopt a drain that seemed to be lost.
+    private void keepReturning(PartitionId partition, SimNode node) {
+        changeReplica(partition, node, Action.RETURN);
+        queue.after(2 * SECOND, () -> keepReturning(partition, node));
     }
 
     private void restart(SimNode node, long downNanos) {

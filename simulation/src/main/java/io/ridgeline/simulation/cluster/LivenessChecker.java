@@ -1,9 +1,12 @@
 package io.ridgeline.simulation.cluster;
 
+import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
 import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.Protocol;
+import io.ridgeline.engine.QuorumInUse;
 import io.ridgeline.engine.ReadIndexRequest;
 import io.ridgeline.engine.ReadIndexResult;
 import io.ridgeline.engine.Role;
@@ -70,8 +73,8 @@ public final class LivenessChecker {
         for (SimNode node : cluster.nodes()) {
             core.add(node.index());
         }
-        if (cluster.hasLayout()) {
-            // Partitions may be in the middle of a move.
+        if (cluster.plan().changesMembers()) {
+            // Partitions may be in the middle of a change.
             return core;
         }
         for (PartitionId partition : cluster.partitions()) {
@@ -123,7 +126,9 @@ public final class LivenessChecker {
             @Nullable PartitionStatus status = shard == null ? null : shard.status().get(partition);
             if (status != null) {
                 requiredVoters =
-                        Math.max(requiredVoters, Math.max(status.write(), status.takeover()));
+                        Math.max(
+                                requiredVoters,
+                                Math.max(status.quorum().write(), status.quorum().takeover()));
             }
         }
         return requiredVoters;
@@ -322,11 +327,15 @@ public final class LivenessChecker {
         if (!isInPlace(partition) || isElsewhere(partition)) {
             return false;
         }
+        boolean adapts = cluster.plan().adaptation().mode() != AdaptationPolicy.Mode.OFF;
         for (SimNode node : cluster.replicasOf(partition)) {
             @Nullable Shard shard = node.shard();
             @Nullable PartitionStatus status = shard == null ? null : shard.status().get(partition);
             if (status == null
                     || !status.voter()
+                    || (adapts
+                            && status.quorum().reduction() != QuorumInUse.Reduction.NONE
+                            && status.logVersion() >= Protocol.MEMBERSHIP_CHANGES)
                     || status.role() == Role.STOPPED
                     || status.damagedEntries() > 0) {
                 return false;
@@ -358,7 +367,7 @@ public final class LivenessChecker {
 
     private String describe(PartitionId partition) {
         StringBuilder text = new StringBuilder();
-        for (SimNode node : cluster.replicasOf(partition)) {
+        for (SimNode node : cluster.nodes()) {
             @Nullable Shard shard = node.shard();
             text.append("\n  ").append(node.id()).append(' ');
             text.append(shard == null ? "down" : String.valueOf(shard.status().get(partition)));

@@ -1,5 +1,6 @@
 package io.ridgeline.simulation.cluster;
 
+import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.engine.AdminCommand;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.Limits;
@@ -205,16 +206,7 @@ public final class SimCluster {
     private void tellLayout(SimNode node) {
         long version = layoutVersion;
         SortedMap<PartitionId, List<NodeId>> newest = placements;
-        node.submit((shard, now) -> {
-            try {
-                shard.onLayout(version, newest, now);
-            } catch (StorageException e) {
-                if (e.kind() != StorageException.Kind.FULL) {
-                    throw e;
-                }
-                queue.after(RESTART_DELAY_NANOS, () -> tellLayout(node));
-            }
-        });
+        node.submit((shard, now) -> shard.onLayout(version, newest, now));
     }
 
     /// {@return an independent random generator for a component}
@@ -264,6 +256,7 @@ public final class SimCluster {
                 normal.hopsMax(),
                 15,
                 normal.epochStepMax(),
+                100_000,
                 new MemoryShares(4_000, 3_000, 2_000));
     }
 
@@ -314,6 +307,7 @@ public final class SimCluster {
                         ID,
                         replicas,
                         count -> SimPlan.quorum(count, plan.writeQuorum()),
+                        plan.adaptation(),
                         limits(),
                         timings(),
                         node.versions());
@@ -471,6 +465,7 @@ public final class SimCluster {
                     node.unpublish(partition);
                     checker.onRemoved(incarnation, partition);
                 }
+                case EngineEvent.QuorumAdapted adapted -> requireMinima(adapted);
                 default -> {
                     // Only counted.
                 }
@@ -478,10 +473,19 @@ public final class SimCluster {
         }
     }
 
+    private void requireMinima(EngineEvent.QuorumAdapted adapted) {
+        AdaptationPolicy policy = plan.adaptation();
+        if (adapted.quorum().write() < policy.writeMin()
+                || adapted.quorum().replicas() < policy.replicasMin()) {
+            throw new Violation("quorums stay above their minima", adapted + " with " + policy);
+        }
+    }
+
     private static String name(EngineEvent event) {
         String name = event.getClass().getSimpleName();
         return switch (event) {
             case EngineEvent.RoleChanged changed -> name + "." + changed.role();
+            case EngineEvent.ReplicaChanged changed -> name + "." + changed.action();
             case EngineEvent.Transfer transfer -> name + "." + transfer.step();
             case EngineEvent.OutcomeLearned fate ->
                     name + (fate.confirmed() ? ".confirmed" : ".discarded");

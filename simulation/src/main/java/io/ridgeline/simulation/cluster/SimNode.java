@@ -116,7 +116,7 @@ public final class SimNode {
     }
 
     /// Installs the previous release, or the newest one, for the next process.
-    void install(boolean previousRelease) {
+    public void install(boolean previousRelease) {
         runsPreviousRelease = previousRelease;
     }
 

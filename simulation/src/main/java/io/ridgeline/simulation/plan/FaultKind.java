@@ -76,5 +76,26 @@ public enum FaultKind {
     /// A partition is placed on other nodes.
     MOVE_PARTITION,
     /// An operator lets a partition use the newest log version.
-    FINISH_UPGRADE
+    FINISH_UPGRADE,
+    /// An operator drains the replica on other, and returns it at the end of the fault.
+    DRAIN_REPLICA,
+    /// An operator rebuilds the replica on other.
+    REBUILD_REPLICA;
+
+    boolean changesMembers() {
+        return this == MOVE_PARTITION || this == DRAIN_REPLICA || this == REBUILD_REPLICA;
+    }
+
+    boolean destroysData() {
+        return switch (this) {
+            case DAMAGE_CONFIRMED,
+                    DAMAGE_ANY,
+                    DAMAGE_HARD_STATE,
+                    DAMAGE_WATERMARK,
+                    WIPE,
+                    HOLD_PAST_WIPE ->
+                    true;
+            default -> false;
+        };
+    }
 }

@@ -1,5 +1,6 @@
 package io.ridgeline.simulation.plan;
 
+import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.simulation.network.NetworkProfile;
 import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.spi.quorum.Quorum;
@@ -71,11 +72,24 @@ public final class PlanGenerator {
                 takeoverRaces
                         ? TakeoverRaces.faults(faulty, nodes, partitions, faultNanos, lostDisksMax)
                         : faults(faulty, nodes, partitions, faultNanos, lostDisksMax);
+        AdaptationPolicy adaptation =
+                lostDisksMax == 0 || unrecoverable
+                        ? adaptation(random.split("adaptation", 0))
+                        : AdaptationPolicy.OFF;
+        if (lostDisksMax == 0
+                && (adaptation.mode() != AdaptationPolicy.Mode.OFF
+                        || faults.stream().anyMatch(fault -> fault.kind().changesMembers()))) {
+            // The last good copy of an entry may be on a replica that leaves.
+            faults = faults.stream().filter(fault -> !fault.kind().destroysData()).toList();
+        } else if (lostDisksMax > 0 && write == 0 && least >= 3 && nodes > 3) {
+            faults = withMoves(random.split("moves with data loss", 0), faults);
+        }
         return new SimPlan(
                 seed,
                 nodes,
                 replicas,
                 write,
+                adaptation,
                 clients,
                 appends,
                 think,
@@ -90,6 +104,48 @@ public final class PlanGenerator {
                 fileStorage,
                 network,
                 faults);
+    }
+
+    private static AdaptationPolicy adaptation(SeededRandom random) {
+        if (random.chance(0.6)) {
+            return AdaptationPolicy.OFF;
+        }
+        // As long as typical faults, so that nodes also come back just when quorums change.
+        return new AdaptationPolicy(
+                random.chance(0.3) ? AdaptationPolicy.Mode.WRITE : AdaptationPolicy.Mode.REPLICAS,
+                2,
+                3,
+                random.logUniform(200 * MILLI, 4 * SECOND));
+    }
+
+    /// Lets partitions move in some plans that lose data. Every set of three or more replicas with
+    /// majority quorums survives the loss of one disk, so further losses and other quorums become
+    /// moves.
+    private static List<Fault> withMoves(SeededRandom random, List<Fault> faults) {
+        if (random.chance(0.6)) {
+            return faults;
+        }
+        List<Fault> changed = new ArrayList<>();
+        boolean hasLoss = false;
+        for (Fault fault : faults) {
+            boolean isLoss = fault.kind().destroysData() || fault.kind() == FaultKind.SYNC_ERROR;
+            boolean moves =
+                    isLoss
+                            ? hasLoss
+                            : fault.kind() == FaultKind.CHANGE_QUORUM || random.chance(0.3);
+            hasLoss |= isLoss;
+            changed.add(
+                    moves
+                            ? new Fault(
+                                    FaultKind.MOVE_PARTITION,
+                                    fault.atNanos(),
+                                    fault.forNanos(),
+                                    fault.target(),
+                                    fault.other(),
+                                    fault.amount())
+                            : fault);
+        }
+        return changed;
     }
 
     private static SyncMode syncMode(boolean overlapping, long seed) {
@@ -132,24 +188,19 @@ public final class PlanGenerator {
                     switch (kind) {
                         case SYNC_ERROR, DAMAGE_ANY, WIPE, HOLD_PAST_WIPE -> lostDisksMax > 0;
                         case DAMAGE_CONFIRMED -> nodes > 1;
-                        // A new member counts as lost until it votes, so no disk may be lost then.
-                        case MOVE_PARTITION -> nodes > 1 && lostDisksMax == 0;
+                        // Each may use up the disks that a partition can spare.
+                        case MOVE_PARTITION, DRAIN_REPLICA, REBUILD_REPLICA ->
+                                nodes > 1 && lostDisksMax == 0;
                         default -> true;
                     };
             // One generator per kind, so that a new kind does not change the others.
-            double chance = kind == FaultKind.MOVE_PARTITION ? 0.8 : 0.3;
+            double chance = kind.changesMembers() ? 0.7 : 0.3;
             boolean picked = random.split(kind.name(), 0).chance(chance);
             if (possible && picked) {
                 kinds.add(kind);
             }
         }
-        if (kinds.contains(FaultKind.MOVE_PARTITION)) {
-            kinds.removeAll(
-                    List.of(
-                            FaultKind.DAMAGE_CONFIRMED,
-                            FaultKind.DAMAGE_HARD_STATE,
-                            FaultKind.DAMAGE_WATERMARK));
-        }
+
         if (kinds.isEmpty()) {
             return List.of();
         }

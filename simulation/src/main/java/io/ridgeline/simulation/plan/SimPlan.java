@@ -1,5 +1,6 @@
 package io.ridgeline.simulation.plan;
 
+import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.simulation.network.NetworkProfile;
 import io.ridgeline.spi.quorum.Quorum;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.List;
 /// @param nodes the number of nodes, from 1 to 7
 /// @param replicas the nodes with a replica, for each partition
 /// @param writeQuorum W of every partition, at most its number of replicas; 0 for a majority
+/// @param adaptation the policy for smaller quorums
 /// @param clients the number of clients
 /// @param appendsPerClient the number of operations that each client begins before the faults end
 /// @param thinkNanos the mean time between two operations of a client
@@ -28,6 +30,7 @@ public record SimPlan(
         int nodes,
         List<List<Integer>> replicas,
         int writeQuorum,
+        AdaptationPolicy adaptation,
         int clients,
         int appendsPerClient,
         long thinkNanos,
@@ -53,6 +56,12 @@ public record SimPlan(
     public static Quorum quorum(int replicas, int writeQuorum) {
         int write = writeQuorum == 0 ? replicas / 2 + 1 : Math.min(writeQuorum, replicas);
         return Quorum.forWrite(replicas, write);
+    }
+
+    /// {@return whether members can leave a partition or be suspended in this run}
+    public boolean changesMembers() {
+        return adaptation.mode() != AdaptationPolicy.Mode.OFF
+                || faults.stream().anyMatch(fault -> fault.kind().changesMembers());
     }
 
     /// {@return the same plan with other faults}
@@ -91,6 +100,7 @@ public record SimPlan(
                 nodes,
                 replicas,
                 writeQuorum,
+                adaptation,
                 clients,
                 appendsPerClient,
                 thinkNanos,
@@ -120,6 +130,7 @@ public record SimPlan(
                 newNodes,
                 newReplicas,
                 writeQuorum,
+                adaptation,
                 newClients,
                 newAppendsPerClient,
                 thinkNanos,

@@ -1,5 +1,6 @@
 package io.ridgeline.simulation.scenario;
 
+import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.simulation.disk.DiskRule;
 import io.ridgeline.simulation.plan.SyncMode;
 import io.ridgeline.simulation.runner.RunResult;
@@ -28,8 +29,22 @@ public record Scenario(
     /// @param syncMode the behaviour of nodes during a sync
     /// @param smallLimits whether the engine's windows, buffers and digests are tiny
     /// @param partitions the number of partitions; most scripts use only the first one
+    /// @param adaptation the policy for smaller quorums
     public record Setup(
-            int nodes, int writeQuorum, SyncMode syncMode, boolean smallLimits, int partitions) {
+            int nodes,
+            int writeQuorum,
+            SyncMode syncMode,
+            boolean smallLimits,
+            int partitions,
+            AdaptationPolicy adaptation) {
+        Setup(int nodes, int writeQuorum, SyncMode syncMode, boolean smallLimits, int partitions) {
+            this(nodes, writeQuorum, syncMode, smallLimits, partitions, AdaptationPolicy.OFF);
+        }
+
+        Setup(int nodes, int writeQuorum, AdaptationPolicy adaptation) {
+            this(nodes, writeQuorum, SyncMode.BLOCKING, false, 1, adaptation);
+        }
+
         Setup(int nodes) {
             this(nodes, 0, SyncMode.BLOCKING);
         }

@@ -3,7 +3,9 @@ package io.ridgeline.simulation.scenario;
 import io.ridgeline.engine.AdminCommand;
 import io.ridgeline.engine.AppendCondition;
 import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.CommandResult;
 import io.ridgeline.engine.PartitionStatus;
+import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.ReadIndexRequest;
 import io.ridgeline.engine.ReadIndexResult;
@@ -22,6 +24,7 @@ import io.ridgeline.simulation.network.SimNetwork;
 import io.ridgeline.simulation.plan.SimPlan;
 import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.simulation.trace.MessageText;
+import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.transport.Lane;
@@ -31,6 +34,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +48,7 @@ public final class ScenarioDriver {
     private static final long SECOND = 1_000_000_000;
     private static final long EVENTS_MAX = 300_000;
     private static final long STEP = SECOND / 1_000;
-    private static final PartitionId PARTITION = new PartitionId(0);
+    static final PartitionId PARTITION = new PartitionId(0);
     private static final ByteBuffer DATA = ByteBuffer.wrap(new byte[150]);
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
@@ -60,12 +65,17 @@ public final class ScenarioDriver {
     }
 
     static SimPlan plan(Scenario.Setup setup) {
+        return plan(setup, 1);
+    }
+
+    static SimPlan plan(Scenario.Setup setup, long seed) {
         List<Integer> all = IntStream.range(0, setup.nodes()).boxed().toList();
         return new SimPlan(
-                1,
+                seed,
                 setup.nodes(),
                 Collections.nCopies(setup.partitions(), all),
                 setup.writeQuorum(),
+                setup.adaptation(),
                 0,
                 0,
                 SECOND,
@@ -277,6 +287,54 @@ public final class ScenarioDriver {
         cluster.command(node, command);
     }
 
+    /// Sends an operator's command to a node, and waits for the result.
+    CommandResult command(SimNode node, Function<Consumer<CommandResult>, AdminCommand> command) {
+        List<CommandResult> results = new ArrayList<>();
+        cluster.command(node, command.apply(results::add));
+        await("result of the command", 10, () -> !results.isEmpty());
+        return results.getFirst();
+    }
+
+    /// Places the partition on some nodes, which learn of it within two seconds.
+    void place(SimNode... nodes) {
+        cluster.place(PARTITION, List.of(nodes), random);
+    }
+
+    /// Places the partition on some nodes, and waits until only they have replicas.
+    void move(SimNode... nodes) {
+        place(nodes);
+        await(
+                "end of the move",
+                30,
+                () ->
+                        cluster.nodes().stream()
+                                .allMatch(node ->
+                                        List.of(nodes).contains(node)
+                                                ? isVoter(node)
+                                                : node.published(PARTITION) == null));
+    }
+
+    /// {@return the members in the last configuration on a node}
+    List<NodeId> members(SimNode node) {
+        return status(node).replicas().stream()
+                .filter(ReplicaStatus::member)
+                .map(ReplicaStatus::node)
+                .toList();
+    }
+
+    /// Like [#startAll], with the newest release on all nodes, and waits for a first event.
+    ///
+    /// @return the coordinator
+    SimNode startUpgraded() {
+        cluster.nodes().forEach(node -> node.install(false));
+        startAll();
+        run(0.5);
+        SimNode first = awaitCoordinator();
+        appendAcknowledged(first);
+        run(0.5);
+        return first;
+    }
+
     /// {@return whether every partition has a coordinator}
     public boolean allHaveCoordinators() {
         return cluster.partitions().stream()
@@ -311,8 +369,8 @@ public final class ScenarioDriver {
     /// Appends one event, and waits until it is acknowledged.
     public Operation appendAcknowledged(SimNode node) {
         Operation operation = operation("s");
-        AtomicReference<@Nullable AppendResult> answer = append(node, operation);
-        await("acknowledgement", 10, () -> answer.get() instanceof AppendResult.Appended);
+        append(node, operation);
+        await("acknowledgement", 10, operation::isAcknowledged);
         return operation;
     }
 
@@ -349,13 +407,12 @@ public final class ScenarioDriver {
     ///
     /// @return the answer, once it has arrived
     public AtomicReference<@Nullable ReadIndexResult> read(SimNode node) {
+        return read(node, new ReadIndexRequest.Level.Linearizable());
+    }
+
+    AtomicReference<@Nullable ReadIndexResult> read(SimNode node, ReadIndexRequest.Level level) {
         AtomicReference<@Nullable ReadIndexResult> answer = new AtomicReference<>();
-        requests.readIndex(
-                node,
-                PARTITION,
-                new ReadIndexRequest.Level.Linearizable(),
-                2 * SECOND,
-                answer::set);
+        requests.readIndex(node, PARTITION, level, 2 * SECOND, answer::set);
         return answer;
     }
 }

@@ -12,6 +12,8 @@ public final class Scenarios {
         List<Scenario> all = new ArrayList<>(DataLossScenarios.all());
         all.addAll(TakeoverScenarios.all());
         all.addAll(MessageScenarios.all());
+        all.addAll(MembershipScenarios.all());
+        all.addAll(RecoveryScenarios.all());
         return all;
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.Expectation;
 import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.QuorumInUse;
 import io.ridgeline.engine.Role;
 import io.ridgeline.engine.SkippedEvents;
 import io.ridgeline.engine.StreamCondition;
@@ -65,7 +66,9 @@ class CheckerTest {
                         sequence,
                         Role.FOLLOWING,
                         true,
-                        SkippedEvents.NONE),
+                        SkippedEvents.NONE,
+                        List.of(),
+                        QuorumInUse.UNKNOWN),
                 (_, at) -> prefixHashes[(int) at]);
     }
 

@@ -1,0 +1,31 @@
+package io.ridgeline.engine.replica;
+
+import io.ridgeline.engine.ReadIndexRequest;
+import io.ridgeline.engine.ReadIndexResult;
+import io.ridgeline.engine.Role;
+
+/// A replica of a partition that was recovered without it (F3).
+///
+/// It may have the last copies of acknowledged events, so it keeps its log until an operator has
+/// exported them. It only forwards writes.
+final class Fenced extends RoleState {
+    Fenced(PartitionReplica replica) {
+        super(replica);
+    }
+
+    @Override
+    Role role() {
+        return Role.STOPPED;
+    }
+
+    @Override
+    String stopReason() {
+        return "the partition was recovered without this replica: run 'ridgeline partition rejoin %s --node %s --export FILE'"
+                .formatted(host.partition(), host.self());
+    }
+
+    @Override
+    void onReadIndex(ReadIndexRequest request) {
+        request.answer(new ReadIndexResult.Stopped(host.partition()));
+    }
+}

@@ -1,0 +1,186 @@
+package io.ridgeline.engine.replica;
+
+import io.ridgeline.engine.AdminCommand;
+import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.CommandResult;
+import io.ridgeline.engine.EngineEvent;
+import io.ridgeline.engine.Fork;
+import io.ridgeline.engine.log.Member;
+import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.message.Takeover.PollAnswer;
+import io.ridgeline.engine.message.Takeover.PollRequest;
+import io.ridgeline.spi.Incarnation;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
+import io.ridgeline.spi.storage.LogPosition;
+import io.ridgeline.spi.transport.Lane;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// A last-resort recovery: continues a partition that has lost its quorum with this replica alone.
+///
+/// 1. A poll shows that too few voters are left for a takeover (F1).
+/// 2. The replica stops, and appends a configuration with itself as the only member, and the
+///    [Fork]. This single entry decides the recovery, so a crash cannot leave it half done.
+/// 3. Once the entry is durable, the replica starts again in the new history, and takes over (F2).
+final class Recovery {
+    /// Two recoveries at the same time should begin different histories, so that one fences the
+    /// other.
+    private static final int HISTORY_STEP_MAX = 9_999;
+
+    /// Keeps the new epochs above those that the lost replicas may have reached.
+    private static final long EPOCH_STEP = 100_000;
+
+    private final PartitionReplica replica;
+    private final ReplicaLog log;
+    private final ReplicaHost host;
+    private final Map<NodeId, UUID> answered = new TreeMap<>();
+    private AdminCommand.@Nullable Recover command;
+    private long nonce;
+    private long decideAt;
+    private long pollAt;
+    private boolean isWritten;
+
+    Recovery(PartitionReplica replica) {
+        this.replica = replica;
+        this.log = replica.log;
+        this.host = replica.host;
+    }
+
+    void onCommand(AdminCommand.Recover recover) {
+        String refusal =
+                command == null ? refusal(recover) : "another recovery is under way; try again";
+        if (!refusal.isEmpty()) {
+            recover.reply().accept(new CommandResult.Refused(refusal));
+            return;
+        }
+        command = recover;
+        nonce = host.random().nextLong();
+        answered.clear();
+        answered.put(host.self(), log.storageId());
+        pollAt = host.now();
+        decideAt = host.now() + host.timings().detectorNanos();
+        onTimer(host.now());
+    }
+
+    /// {@return why this replica cannot continue the partition; empty if it can}
+    private String refusal(AdminCommand.Recover recover) {
+        if (!log.last().equals(recover.expectedLast())) {
+            return "the log has changed since the dry run; repeat the dry run";
+        } else if (replica.role() instanceof Stopped stopped) {
+            return "this replica has stopped (%s); restart the node, or choose another replica"
+                    .formatted(stopped.stopReason());
+        } else if (log.memberships().isEmpty() || !log.isReadable()) {
+            return "this replica is empty or damaged; choose another one";
+        } else if (replica.leadership.isLed()) {
+            return "another node coordinates the partition, so it needs no recovery; see the status";
+        }
+        return "";
+    }
+
+    void onPollAnswer(Incarnation sender, PollAnswer answer) {
+        if (command != null && !isWritten && answer.nonce() == nonce) {
+            answered.put(sender.node(), answer.header().storageId());
+        }
+    }
+
+    void onTimer(long nowNanos) {
+        AdminCommand.Recover recover = command;
+        if (recover == null || isWritten) {
+            return;
+        }
+        if (log.memberships().holdsTakeover((node, id) -> id.equals(answered.get(node)) ? 0 : -1)
+                && !replica.isFenced()) {
+            answer(
+                    new CommandResult.Refused(
+                            "the replicas on %s are enough for a takeover without loss; if they are too few for writes, set ridgeline.quorum.adapt=write"
+                                    .formatted(answered.keySet())));
+        } else if (nowNanos >= decideAt) {
+            decide(recover);
+        } else {
+            if (nowNanos >= pollAt) {
+                poll();
+            }
+            host.wakeBy(pollAt);
+        }
+    }
+
+    private void poll() {
+        pollAt = host.now() + host.timings().heartbeatNanos();
+        for (NodeId member : log.members()) {
+            if (!answered.containsKey(member)) {
+                host.send(member, Lane.CONTROL, new PollRequest(log.header(), nonce));
+            }
+        }
+    }
+
+    private void decide(AdminCommand.Recover recover) {
+        String refusal = refusal(recover);
+        if (!refusal.isEmpty()) {
+            answer(new CommandResult.Refused(refusal));
+            return;
+        }
+        int step = 1 + host.random().nextInt(HISTORY_STEP_MAX);
+        Fork fork =
+                new Fork(
+                        log.history(),
+                        replica.highestHistory() + step,
+                        log.confirmedSequence(),
+                        recover.timeMillis(),
+                        recover.reason());
+        ByteBuffer payload =
+                log.memberships()
+                        .latest()
+                        .forking(new Member(host.self(), log.storageId()), fork)
+                        .encode();
+        if (host.clientBytesFree() < payload.remaining() + Entry.HEADER_BYTES) {
+            answer(new CommandResult.Refused("the disk is full; free some space"));
+        } else if (recover.dryRun()) {
+            answer(new CommandResult.Done());
+        } else {
+            replica.stop(new Stopped(replica, "being recovered"), Cause.PARTITION_STOPPED);
+            isWritten = true;
+            long epoch =
+                    Math.max(replica.leadership.heardEpoch(), log.promised()) + EPOCH_STEP + step;
+            log.promise(epoch, host.settings().self());
+            log.append(
+                    Entry.of(
+                            host.partition(),
+                            new LogPosition(log.lastIndex() + 1, epoch),
+                            EntryKind.CONFIGURATION,
+                            payload));
+        }
+    }
+
+    /// A sync has succeeded while the replica is stopped.
+    void onSynced(boolean whole) {
+        if (!isWritten) {
+            return;
+        }
+        log.onSynced(whole);
+        if (!log.awaitsSync()) {
+            log.enterForkedHistory();
+            host.record(new EngineEvent.Recovered(host.partition(), log.forks().getLast()));
+            answer(new CommandResult.Done());
+            replica.become(new Follower(replica));
+        }
+    }
+
+    /// The replica stops for another reason.
+    void onHalted(String reason) {
+        answer(isWritten ? new CommandResult.Unknown(reason) : new CommandResult.Refused(reason));
+    }
+
+    private void answer(CommandResult result) {
+        AdminCommand.Recover recover = command;
+        command = null;
+        isWritten = false;
+        if (recover != null) {
+            recover.reply().accept(result);
+        }
+    }
+}

@@ -1,0 +1,209 @@
+package io.ridgeline.simulation.scenario;
+
+import static io.ridgeline.simulation.scenario.ScenarioDriver.FOREVER;
+import static io.ridgeline.simulation.scenario.ScenarioDriver.PARTITION;
+import static io.ridgeline.simulation.scenario.ScenarioDriver.require;
+
+import io.ridgeline.engine.AdaptationPolicy;
+import io.ridgeline.engine.AdminCommand;
+import io.ridgeline.engine.AdminCommand.ChangeReplica.Action;
+import io.ridgeline.engine.CommandResult;
+import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
+import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
+import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
+import io.ridgeline.simulation.cluster.SimNode;
+import io.ridgeline.simulation.plan.SyncMode;
+import java.util.List;
+
+/// Scenarios in which the members or the quorums of a partition change.
+final class MembershipScenarios {
+    private static final long ADAPT_AFTER_NANOS = 5_000_000_000L;
+
+    private MembershipScenarios() {}
+
+    static List<Scenario> all() {
+        AdaptationPolicy write =
+                new AdaptationPolicy(AdaptationPolicy.Mode.WRITE, 2, 3, ADAPT_AFTER_NANOS);
+        AdaptationPolicy replicas =
+                new AdaptationPolicy(AdaptationPolicy.Mode.REPLICAS, 2, 3, ADAPT_AFTER_NANOS);
+        return List.of(
+                new Scenario(
+                        "N1: a change that the old set never saw",
+                        List.of("CHANGE_NEEDS_OLD"),
+                        new Scenario.Setup(4),
+                        MembershipScenarios::changeWithoutOldSet),
+                new Scenario(
+                        "N4: a single replica restarts while it adds a second one",
+                        List.of("PROMISE_WHERE_NAMED"),
+                        new Scenario.Setup(2),
+                        MembershipScenarios::restartWhileGrowing),
+                new Scenario(
+                        "N8: a removed replica is needed for one more takeover",
+                        List.of("DROP_AFTER_PROOF"),
+                        new Scenario.Setup(2, 0, SyncMode.OVERLAPPING),
+                        MembershipScenarios::takeoverDuringRemoval),
+                new Scenario(
+                        "N8: a removed node comes back several epochs later",
+                        List.of(),
+                        new Scenario.Setup(4),
+                        MembershipScenarios::removedNodeReturns),
+                new Scenario(
+                        "N9: two replicas are to be rebuilt at once",
+                        List.of("SUSPENSION_KEEPS_QUORUM"),
+                        new Scenario.Setup(3),
+                        MembershipScenarios::twoRebuilds),
+                new Scenario(
+                        "N10: a new replica copies the log of a time when its node was alone",
+                        List.of("SOLE_MEMBER_IS_NAMED"),
+                        new Scenario.Setup(2, 0, SyncMode.BLOCKING, true),
+                        MembershipScenarios::formerSoleMember),
+                new Scenario(
+                        "A1: five replicas survive three failures, one after the other",
+                        List.of("ADAPT_ONLY_TO_GAIN"),
+                        new Scenario.Setup(5, 0, replicas),
+                        MembershipScenarios::failureAfterFailure),
+                new Scenario(
+                        "A4: the coordinator is lost while writes need all replicas",
+                        List.of("ADAPT_KEEPS_CLAIM"),
+                        new Scenario.Setup(3, 3, write),
+                        MembershipScenarios::coordinatorLostWithFullQuorum));
+    }
+
+    /// A replaces C by D, and only D gets that entry and X after it. B takes over with C. A must
+    /// not have acknowledged X.
+    private static void changeWithoutOldSet(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        SimNode c = driver.otherThan(a, b);
+        SimNode d = driver.otherThan(a, b, c);
+        driver.move(a, b, c);
+        withholdEntries(driver, a, b);
+        withholdEntries(driver, a, c);
+        driver.place(a, b, d);
+        driver.await("change", 10, () -> driver.members(a).contains(d.id()));
+        driver.append(a, driver.operation("x"));
+        driver.run(0.5);
+        driver.isolate(a);
+        driver.isolate(d);
+        driver.forceTakeover(b);
+        driver.await("takeover", 10, () -> driver.coordinates(b));
+        driver.appendAcknowledged(b);
+    }
+
+    private static void withholdEntries(ScenarioDriver driver, SimNode from, SimNode to) {
+        driver.hold(from, to, ReplicateWrite.class, FOREVER);
+        driver.hold(from, to, PartitionSyncResponse.class, FOREVER);
+    }
+
+    /// A adds B, and restarts before B has that entry. A needs the promise of B.
+    private static void restartWhileGrowing(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        driver.move(a);
+        driver.hold(b, a, ReplicateWriteAck.class, 100_000_000);
+        driver.place(a, b);
+        driver.await("copy", 10, () -> driver.watermark(b) == driver.watermark(a));
+        withholdEntries(driver, a, b);
+        driver.await("change", 10, () -> driver.members(a).contains(b.id()));
+        driver.run(0.1);
+        driver.crash(a);
+    }
+
+    /// A removes B, and fails before that is confirmed. A needs the promise of B once more.
+    private static void takeoverDuringRemoval(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        a.stallUntil(driver.cluster().queue().now() + 10_000_000_000L);
+        withholdEntries(driver, a, driver.otherThan(a));
+        driver.place(a);
+        driver.run(8);
+        driver.crash(a);
+    }
+
+    /// D is removed while it is down. No coordinator contacts it any more, but it must delete its
+    /// data.
+    private static void removedNodeReturns(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        SimNode c = driver.otherThan(a, b);
+        driver.crash(driver.otherThan(a, b, c));
+        driver.place(a, b, c);
+        driver.run(5);
+        driver.forceTakeover(b);
+        driver.run(1);
+        driver.forceTakeover(c);
+        driver.run(1);
+    }
+
+    /// While B copies the log, C must not be rebuilt, too.
+    private static void twoRebuilds(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        SimNode c = driver.otherThan(a, b);
+        withholdEntries(driver, a, b);
+        for (SimNode node : List.of(b, c)) {
+            CommandResult result =
+                    driver.command(
+                            a,
+                            reply ->
+                                    new AdminCommand.ChangeReplica(
+                                            PARTITION, node.id(), Action.REBUILD, false, reply));
+            require(
+                    node == b
+                            ? result instanceof CommandResult.Done
+                            : result instanceof CommandResult.Refused,
+                    "a quorum of intact copies remains",
+                    node.id() + ": " + result);
+            driver.run(0.5);
+        }
+        require(driver.watermark(b) == 0, "a rebuilt replica starts empty", "it has kept its log");
+        driver.appendAcknowledged(a);
+    }
+
+    /// The partition moves from A to B and back. A is cut off when its new log ends in the time of
+    /// its old replica, and must not take itself for the only member.
+    private static void formerSoleMember(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        driver.move(a);
+        long alone = driver.watermark(a);
+        for (int i = 0; i < 30; i++) {
+            driver.appendAcknowledged(a);
+        }
+        driver.move(b);
+        driver.appendAcknowledged(b);
+        driver.place(a);
+        driver.await("part of the log", 10, () -> driver.watermark(a) > alone);
+        driver.isolate(a);
+        driver.run(10);
+    }
+
+    /// One silent member of five changes nothing, since four would survive no more failures than
+    /// five. Two are left out, so that a third one may fail.
+    private static void failureAfterFailure(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        driver.crash(b);
+        driver.run(8);
+        require(
+                driver.members(a).size() == 5,
+                "quorums change only to gain",
+                "the members are " + driver.members(a));
+        driver.crash(driver.otherThan(a, b));
+        driver.run(4);
+        require(
+                driver.members(a).size() == 5,
+                "quorums change only after a delay",
+                "the members are " + driver.members(a));
+        driver.run(4);
+        driver.crash(a);
+        driver.appendAcknowledged(driver.awaitCoordinator());
+    }
+
+    /// With W = N, the two others must take over, and lower W before their epoch is confirmed.
+    private static void coordinatorLostWithFullQuorum(ScenarioDriver driver) {
+        driver.crash(driver.startUpgraded());
+        SimNode b = driver.awaitCoordinator();
+        driver.run(2);
+        driver.appendAcknowledged(b);
+    }
+}
