@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /// Commands for operators of a cluster. They need the role `operator` or `admin`.
 ///
@@ -69,6 +70,27 @@ public final class Operations {
                                 .setNode(node)
                                 .setForce(force)
                                 .build()));
+    }
+
+    /// Verifies all replicas of a partition, compares them by digest, and restores damaged entries
+    /// from other replicas. Reads and writes continue. Blocks until each node has read its replica,
+    /// however long that takes; a node that does not answer is part of the report.
+    ///
+    /// @param partition its number
+    /// @param dryRun whether to repair nothing
+    /// @throws IllegalArgumentException if there is no such partition
+    public PartitionReport verify(int partition, boolean dryRun) {
+        return new ClusterVerifier(client, unaryCalls).verify(partition, dryRun);
+    }
+
+    /// Verifies all partitions one after the other, as [#verify] does.
+    ///
+    /// @param dryRun whether to repair nothing
+    /// @param reports receives the report of each partition as soon as it is done
+    public void verifyAll(boolean dryRun, Consumer<PartitionReport> reports) {
+        ClusterVerifier verifier = new ClusterVerifier(client, unaryCalls);
+        verifier.partitions()
+                .forEach(partition -> reports.accept(verifier.verify(partition, dryRun)));
     }
 
     /// Hides an event that consumers cannot process. This cannot be undone.

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.NodeStatus;
+import io.ridgeline.client.PartitionReport;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineException;
@@ -232,6 +233,32 @@ public final class JsonLines {
         object(() -> {
             json.writeNumberField("partition", Integer.toUnsignedLong(partition));
             json.writeStringField("coordinator", coordinator);
+        });
+    }
+
+    /// Prints the result of the verification of a partition.
+    public void verified(PartitionReport report) {
+        object(() -> {
+            json.writeNumberField("partition", Integer.toUnsignedLong(report.partition()));
+            json.writeBooleanField("intact", report.isIntact());
+            json.writeNumberField("comparedEntries", report.comparedEntries());
+            json.writeArrayFieldStart("replicas");
+            for (PartitionReport.Replica replica : report.replicas()) {
+                json.writeStartObject();
+                json.writeStringField("node", replica.node());
+                json.writeStringField("state", replica.state().name());
+                json.writeNumberField("entries", replica.entries());
+                json.writeNumberField("damagedEntries", replica.damagedEntries());
+                json.writeNumberField("repairedEntries", replica.repairedEntries());
+                json.writeArrayFieldStart("problems");
+                for (String problem : replica.problems()) {
+                    json.writeString(problem);
+                }
+                json.writeEndArray();
+                text("nextStep", replica.nextStep());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
         });
     }
 

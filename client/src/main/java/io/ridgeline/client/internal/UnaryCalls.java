@@ -14,6 +14,7 @@ import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -91,6 +92,31 @@ public final class UnaryCalls {
                                 .map(CompletableFuture::join)
                                 .flatMap(Optional::stream)
                                 .toList());
+    }
+
+    /// Asks one node once.
+    ///
+    /// @param address the address that the node advertises
+    public <Q, R> CompletableFuture<R> askOnce(
+            MethodDescriptor<Q, R> method, Q request, String address, Duration timeout) {
+        Node node = address.isEmpty() ? null : nodes.at(address);
+        if (node == null) {
+            return CompletableFuture.failedFuture(
+                    Failure.of(
+                                    ErrorCode.UNAVAILABLE,
+                                    Outcome.NOTHING_HAPPENED,
+                                    "the address of the node is not known")
+                            .toException());
+        }
+        CompletableFuture<R> answer = new CompletableFuture<>();
+        ask(
+                method,
+                request,
+                node,
+                timeout.toNanos(),
+                answer::complete,
+                failure -> answer.completeExceptionally(notHappened(failure, node).toException()));
+        return answer;
     }
 
     /// {@return the time to wait for one node, which leaves time to ask others}

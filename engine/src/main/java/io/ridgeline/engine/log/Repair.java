@@ -95,6 +95,30 @@ public final class Repair {
         }
     }
 
+    /// Repairs confirmed entries that a reader outside the engine could not read.
+    ///
+    /// @return false if no other replica could provide them. They are ignored then, so that the
+    ///   rest of the log stays readable
+    public boolean onDamageReported(List<IndexRange> ranges) {
+        if (log.isSole()) {
+            return false;
+        }
+        boolean isNew = false;
+        for (IndexRange range : ranges) {
+            long last = Math.min(range.lastIndex(), log.watermark().index());
+            for (long index = range.firstIndex(); index <= last; index++) {
+                // The report may be older than a repair.
+                if (!damaged.contains(index) && firstUnreadable(index, index) > 0) {
+                    isNew |= add(index, "reported by a reader");
+                }
+            }
+        }
+        if (isNew) {
+            request();
+        }
+        return true;
+    }
+
     /// Searches the log for damage, piece by piece, after a read through an index failed.
     public void search() {
         if (searchAt == Long.MAX_VALUE) {

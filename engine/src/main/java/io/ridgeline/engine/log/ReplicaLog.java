@@ -331,7 +331,16 @@ public final class ReplicaLog {
     ///
     /// @return whether the entry was damaged and can be read again
     boolean restore(Entry entry) {
-        boolean restored = log.repair(entry);
+        boolean restored;
+        try {
+            restored = log.repair(entry);
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.FULL) {
+                throw e;
+            }
+            // The entry is requested again, until there is space.
+            return false;
+        }
         if (restored) {
             awaitSync();
             if (entry.kind() == EntryKind.CONFIGURATION) {

@@ -598,6 +598,13 @@ public final class PartitionReplica {
         recovery.onTimer(nowNanos);
     }
 
+    /// A reader could not read confirmed entries.
+    ///
+    /// @return whether other replicas are asked for them
+    public boolean onDamageReported(List<Condition.IndexRange> ranges) {
+        return !isStopped() && log.repair().onDamageReported(ranges);
+    }
+
     /// Sends the messages that were gathered in this turn.
     public void endTurn() {
         role.endTurn();

@@ -30,6 +30,7 @@ import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.MalformedDataException;
+import io.ridgeline.spi.storage.Condition;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
@@ -401,6 +402,32 @@ public final class Shard {
             command.reply().accept(new CommandResult.NotCoordinator(coordinator));
         } else {
             hosted.call(replica -> replica.onCommand(command));
+        }
+    }
+
+    /// A verification could not read confirmed entries.
+    ///
+    /// @return whether other replicas are asked for them
+    public boolean onDamageReported(
+            PartitionId partition, List<Condition.IndexRange> ranges, long nowNanos) {
+        now = nowNanos;
+        boolean[] isRepairing = new boolean[1];
+        HostedReplica hosted = replicas.get(partition);
+        if (hosted != null) {
+            hosted.call(replica -> isRepairing[0] = replica.onDamageReported(ranges));
+        }
+        return isRepairing[0];
+    }
+
+    /// Repairs the damage that the storage has noticed while other threads were reading.
+    public void repairKnownDamage(long nowNanos) {
+        if (failed) {
+            return;
+        }
+        for (PartitionId partition : bucket.partitions()) {
+            if (bucket.open(partition).state().condition() instanceof Condition.Damaged damage) {
+                onDamageReported(partition, damage.ranges(), nowNanos);
+            }
         }
     }
 

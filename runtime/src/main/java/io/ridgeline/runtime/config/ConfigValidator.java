@@ -39,6 +39,13 @@ final class ConfigValidator {
         autoOrNumber("reads.threads", config.reads().threads(), 256);
         size("reads.page-bytes", config.reads().pageBytes(), 4_096, 4 * MEBIBYTE);
         duration("reads.checkpoint-interval", config.reads().checkpointInterval());
+        size("scrub.rate", config.scrub().rate(), 0, 1_024 * MEBIBYTE);
+        Duration pause = config.scrub().pause();
+        require(
+                pause.toSeconds() > 0 && pause.toDays() <= 365,
+                "scrub.pause",
+                pause.toString(),
+                "1s to 365d");
         require(
                 LEVELS.contains(config.log().level()),
                 "log.level",

@@ -95,6 +95,9 @@ public interface RidgelineConfig {
     /// Reads and subscriptions.
     Reads reads();
 
+    /// The continuous verification of the data of this node.
+    Scrub scrub();
+
     /// Logging, to standard error.
     Log log();
 
@@ -130,6 +133,18 @@ public interface RidgelineConfig {
         /// keep their certificates.
         @WithDefault("1m")
         Duration reload();
+    }
+
+    /// Scrubbing.
+    interface Scrub {
+        /// The highest number of bytes per second that are verified, up to 1G; 0 turns scrubbing
+        /// off.
+        @WithDefault("1M")
+        MemorySize rate();
+
+        /// The time before the first pass over the data, and between two passes; 1 s to 365 days.
+        @WithDefault("1h")
+        Duration pause();
     }
 
     /// Authentication.

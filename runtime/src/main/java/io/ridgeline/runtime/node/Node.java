@@ -15,6 +15,7 @@ import io.ridgeline.runtime.remote.RemoteSettings;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoopListener;
+import io.ridgeline.runtime.verify.Scrubber;
 import io.ridgeline.runtime.wire.AppendLimits;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.storage.EventStorage;
@@ -48,6 +49,7 @@ public final class Node {
     private final RemoteNodes remoteNodes;
     private final AppendRouter appends;
     private final ReadService reads;
+    private final Scrubber scrubber;
     private volatile @Nullable RunningNode running;
     private volatile boolean hasBeenReady;
     private long startedNanos;
@@ -74,6 +76,7 @@ public final class Node {
         unreadResponses = new UnreadResponses(memory.share(MemoryUse.RESPONSES));
         RidgelineConfig values = configuration.values();
         RidgelineConfig.Limits limits = values.limits();
+        scrubber = new Scrubber(values.scrub().rate().asLongValue(), values.scrub().pause());
         remoteNodes = new RemoteNodes(RemoteSettings.of(values.faultTolerance()));
         appends =
                 new AppendRouter(
@@ -283,6 +286,7 @@ public final class Node {
             action = onFailure;
         }
         started.onRejected(action::accept);
+        scrubber.start(started.loops(), started.partitions().all());
         LOG.infof(
                 "node %s of cluster %s: %d partitions in %d buckets recovered in %d ms",
                 started.self().node(),
@@ -299,6 +303,7 @@ public final class Node {
             return;
         }
         stopping = true;
+        scrubber.stop();
         appends.stop();
         reads.stop();
         interruptStart();

@@ -14,6 +14,8 @@ import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SkipEventResponse;
 import io.ridgeline.api.v1.TransferPartitionRequest;
 import io.ridgeline.api.v1.TransferPartitionResponse;
+import io.ridgeline.api.v1.VerifyReplicaRequest;
+import io.ridgeline.api.v1.VerifyReplicaResponse;
 import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.access.AccessControl;
@@ -43,6 +45,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     private final Node node;
     private final AccessControl access;
+    private final VerifyReplicaCalls verifications = new VerifyReplicaCalls();
 
     AdminService(Node node, AccessControl access) {
         this.node = node;
@@ -83,6 +86,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
                 commands -> commands.execute(request),
                 TransferPartitionResponse.getDefaultInstance(),
                 observer);
+    }
+
+    @Override
+    public void verifyReplica(
+            VerifyReplicaRequest request, StreamObserver<VerifyReplicaResponse> observer) {
+        verifications.start(node.running(), request, observer);
     }
 
     @Override

@@ -94,6 +94,7 @@ public abstract non-sealed class EventStorageContract extends StorageReadContrac
             List<ThrowingCallable> queries =
                     List.of(
                             () -> reader.entries(1, 1, 1),
+                            () -> reader.storedEntries(1, 1, 1),
                             () -> reader.transactions(0, Direction.FORWARD, 1, 1),
                             () ->
                                     reader.stream(

@@ -28,6 +28,24 @@ public interface LogReader {
     /// @return consecutive entries; empty if there is none at `firstIndex`
     List<Entry> entries(long firstIndex, long lastIndex, int bytesMax);
 
+    /// Reads entries like [#entries], to verify them: durable ones come from the disk, not from a
+    /// cache of the storage. A storage that keeps confirmed entries in a cache must override this.
+    ///
+    /// @return the entries before the first damaged one, which [PartitionLog#repair] then accepts;
+    ///   empty if that is the first one
+    /// @throws StorageException of kind `DAMAGED` only for damage that no entry can repair, such as
+    ///   that of an index
+    default List<Entry> storedEntries(long firstIndex, long lastIndex, int bytesMax) {
+        try {
+            return entries(firstIndex, lastIndex, bytesMax);
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.DAMAGED) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
     /// Reads the transactions with the events of the partition from a sequence on. Entries without
     /// events are omitted.
     ///

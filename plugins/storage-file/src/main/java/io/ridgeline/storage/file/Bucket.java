@@ -143,6 +143,11 @@ final class Bucket implements LogBucket {
         return self;
     }
 
+    /// {@return the location before which all batches are synced; any thread may ask}
+    long syncedEnd() {
+        return syncedEnd;
+    }
+
     void checkWritable() {
         checkReadable();
         if (failure != null) {

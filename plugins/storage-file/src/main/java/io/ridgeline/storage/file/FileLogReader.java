@@ -112,6 +112,17 @@ final class FileLogReader implements LogReader {
     }
 
     @Override
+    public List<Entry> storedEntries(long firstIndex, long lastIndex, int bytesMax) {
+        return query(() -> {
+            // Evicted rather than bypassed, so that a repair finds the same damage.
+            index.evictRange(firstIndex, lastIndex, bucket.syncedEnd());
+            EntryLocations locations = new EntryLocations(bytesMax);
+            index.findEntries(Math.max(firstIndex, 1), lastIndex, locations);
+            return entries.read(partition, index.logId(), locations);
+        });
+    }
+
+    @Override
     public List<Entry> transactions(
             long sequence, Direction direction, long lastIndex, int bytesMax) {
         return query(() -> {

@@ -63,6 +63,11 @@ public final class GuardedLogReader implements LogReader {
     }
 
     @Override
+    public List<Entry> storedEntries(long firstIndex, long lastIndex, int bytesMax) {
+        return query(() -> reader.storedEntries(firstIndex, lastIndex, bytesMax));
+    }
+
+    @Override
     public List<Entry> transactions(
             long sequence, Direction direction, long lastIndex, int bytesMax) {
         return query(() -> reader.transactions(sequence, direction, lastIndex, bytesMax));

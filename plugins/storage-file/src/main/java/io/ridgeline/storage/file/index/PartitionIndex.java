@@ -231,6 +231,18 @@ public final class PartitionIndex {
         return bucket.streamVersions().get(logId, stream);
     }
 
+    /// Removes a range of entries from the cache, as far as they are on disk. Any thread may call
+    /// it.
+    public void evictRange(long firstIndex, long lastIndex, long writtenEnd) {
+        synchronized (lock) {
+            for (long index = Math.max(firstIndex, tail.firstIndex());
+                    index <= lastIndex && tail.contains(index);
+                    index++) {
+                tail.evict(index, writtenEnd);
+            }
+        }
+    }
+
     // Queries by position.
 
     /// {@return the index of the first entry that is in memory, or would be}

@@ -1,0 +1,131 @@
+package io.ridgeline.cli;
+
+import io.ridgeline.cli.json.JsonLines;
+import io.ridgeline.client.PartitionReport;
+import io.ridgeline.client.RidgelineClient;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "verify",
+        description = "Check and compare the replicas of a partition, and repair damaged entries.",
+        footer = {
+            "",
+            "Reads and writes continue. The exit code is 1 if a problem remains, or a replica"
+                    + " could not be verified."
+        })
+final class VerifyCommand implements Callable<Integer> {
+    @ParentCommand PartitionCommand partitions;
+    @Spec CommandSpec spec;
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Parameters(
+            paramLabel = "PARTITION",
+            arity = "0..1",
+            description = "The number of the partition.")
+    String partition = "";
+
+    @Option(names = "--all", description = "Verify all partitions.")
+    boolean all;
+
+    @Option(names = "--dry-run", description = "Only report, and repair nothing.")
+    boolean dryRun;
+
+    private int verified;
+    private int intact;
+
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    VerifyCommand() {}
+
+    @Override
+    public Integer call() {
+        if (all != partition.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "give either PARTITION or --all");
+        }
+        int number = all ? 0 : number();
+        Terminal terminal = partitions.ridgeline.terminal();
+        try (RidgelineClient client = server.connect(terminal)) {
+            if (all) {
+                client.operations().verifyAll(dryRun, report -> print(report, terminal));
+            } else {
+                print(client.operations().verify(number, dryRun), terminal);
+            }
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
+        if (all && !common.json) {
+            terminal.line(
+                    "%,d of %,d partitions are verified and intact".formatted(intact, verified));
+        }
+        return intact == verified ? 0 : 1;
+    }
+
+    private int number() {
+        try {
+            return Integer.parseUnsignedInt(partition);
+        } catch (NumberFormatException e) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "PARTITION must be a number, as in 'ridgeline status': '" + partition + "'",
+                    e);
+        }
+    }
+
+    private void print(PartitionReport report, Terminal terminal) {
+        verified++;
+        intact += report.isIntact() ? 1 : 0;
+        if (common.json) {
+            JsonLines lines = new JsonLines(terminal.out());
+            lines.verified(report);
+            lines.flush();
+        } else {
+            printText(report, terminal);
+        }
+        terminal.flush();
+    }
+
+    private static void printText(PartitionReport report, Terminal terminal) {
+        Style style = terminal.outStyle();
+        String name = "partition " + Integer.toUnsignedString(report.partition()) + ": ";
+        if (report.replicas().isEmpty()) {
+            terminal.line(style.bad(name) + "none of its nodes answers; see 'ridgeline status'");
+            return;
+        }
+        String states =
+                report.replicas().stream()
+                        .map(replica ->
+                                replica.node()
+                                        + " "
+                                        + replica.state().name().toLowerCase(Locale.ROOT))
+                        .collect(Collectors.joining(", "));
+        terminal.line(
+                (report.isIntact() ? style.good(name) : style.bad(name))
+                        + states
+                        + (report.replicas().size() > 1
+                                ? "; %,d entries compared".formatted(report.comparedEntries())
+                                : ""));
+        for (PartitionReport.Replica replica : report.replicas()) {
+            String node = "  " + replica.node() + ": ";
+            if (replica.repairedEntries() > 0) {
+                terminal.line(
+                        node
+                                + "restored %,d of %,d entries from other replicas"
+                                        .formatted(replica.repairedEntries(), replica.entries()));
+            }
+            replica.problems().forEach(problem -> terminal.line(node + problem));
+            if (!replica.nextStep().isEmpty()) {
+                terminal.line(node + style.bold(replica.nextStep()));
+            }
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.ridgeline.client;
+
+import java.util.List;
+
+/// The result of the verification of a partition.
+///
+/// @param partition its number, unsigned
+/// @param comparedEntries the number of log entries that were compared between at least two
+///   replicas
+/// @param replicas sorted by node; empty if no node with a replica has answered
+public record PartitionReport(int partition, long comparedEntries, List<Replica> replicas) {
+    /// Copies the list.
+    public PartitionReport {
+        replicas = List.copyOf(replicas);
+    }
+
+    /// {@return whether all replicas were verified, and have no problem left}
+    public boolean isIntact() {
+        return !replicas.isEmpty()
+                && replicas.stream()
+                        .allMatch(replica ->
+                                replica.state() == State.INTACT
+                                        || replica.state() == State.REPAIRED);
+    }
+
+    /// The state of a replica, from best to worst.
+    public enum State {
+        /// No problem was found.
+        INTACT,
+        /// Damaged entries were restored from other replicas, and no problem is left.
+        REPAIRED,
+        /// Its node did not answer, or could not finish.
+        UNVERIFIED,
+        /// Entries cannot be read, or its log, indexes and watermark contradict each other.
+        DAMAGED,
+        /// Its confirmed entries are not those of the other replicas.
+        DIFFERENT
+    }
+
+    /// The findings in one replica.
+    ///
+    /// @param node the name of its node
+    /// @param state the worst finding
+    /// @param entries the number of log entries that were checked
+    /// @param damagedEntries the number of entries that still cannot be read
+    /// @param repairedEntries the number of entries that were restored
+    /// @param problems the first findings, for operators
+    /// @param nextStep advice for the operator; empty if there is nothing to do
+    public record Replica(
+            String node,
+            State state,
+            long entries,
+            long damagedEntries,
+            long repairedEntries,
+            List<String> problems,
+            String nextStep) {
+        /// Copies the list.
+        public Replica {
+            problems = List.copyOf(problems);
+        }
+    }
+}
