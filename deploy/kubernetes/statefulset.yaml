@@ -6,7 +6,8 @@ metadata:
     app.kubernetes.io/name: ridgeline
 spec:
   serviceName: ridgeline-nodes
-  # The founders of the cluster. Nodes that are added later hold no data yet.
+  # The founders of the cluster. After scaling up, run 'ridgeline node add'. Before scaling down, run
+  # 'ridgeline node remove --wait'.
   replicas: 3
   # A cluster is founded when all founders are up.
   podManagementPolicy: Parallel

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
         name = "partition",
         description = "'partition transfer': let another node coordinate a partition.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {PartitionCommand.Transfer.class, VerifyCommand.class})
+        subcommands = {PartitionCommand.Transfer.class, MoveCommand.class, VerifyCommand.class})
 final class PartitionCommand implements Runnable {
     @ParentCommand Ridgeline ridgeline;
     @Spec CommandSpec spec;

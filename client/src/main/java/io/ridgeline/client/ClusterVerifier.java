@@ -2,6 +2,7 @@ package io.ridgeline.client;
 
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.GetStatusRequest;
+import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.VerifyReplicaRequest;
 import io.ridgeline.api.v1.VerifyReplicaResponse;
 import io.ridgeline.client.internal.UnaryCalls;
@@ -36,7 +37,15 @@ final class ClusterVerifier {
                         calls.askAll(
                                 AdminGrpc.getGetStatusMethod(),
                                 GetStatusRequest.getDefaultInstance()))
-                .forEach(status -> learn(NodeStatus.of(status)));
+                .forEach(this::learn);
+    }
+
+    private void learn(GetStatusResponse status) {
+        learn(NodeStatus.of(status));
+        if (status.hasSystemPartition()) {
+            replicas.computeIfAbsent(LayoutStatus.SYSTEM_PARTITION, number -> new TreeSet<>())
+                    .addAll(status.getSystemPartition().getReplicasList());
+        }
     }
 
     private void learn(NodeStatus status) {
@@ -51,8 +60,9 @@ final class ClusterVerifier {
         }
     }
 
+    /// {@return the partitions of clients}
     Set<Integer> partitions() {
-        return replicas.keySet();
+        return replicas.headMap(LayoutStatus.SYSTEM_PARTITION).keySet();
     }
 
     PartitionReport verify(int partition, boolean dryRun) {

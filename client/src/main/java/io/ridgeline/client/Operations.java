@@ -3,6 +3,7 @@ package io.ridgeline.client;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.FinishUpgradeRequest;
 import io.ridgeline.api.v1.FinishUpgradeResponse;
+import io.ridgeline.api.v1.GetLayoutRequest;
 import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.TransferPartitionRequest;
@@ -25,6 +26,41 @@ public final class Operations {
     Operations(RidgelineClient client, UnaryCalls unaryCalls) {
         this.client = client;
         this.unaryCalls = unaryCalls;
+    }
+
+    /// {@return the nodes that should hold each partition, and the moves that are not complete}
+    public LayoutStatus layout() {
+        // Refreshes the routing, since the nodes that the client knows may be about to leave.
+        client.partitions();
+
+        return LayoutStatus.of(
+                RidgelineClient.await(
+                        unaryCalls.askAny(
+                                AdminGrpc.getGetLayoutMethod(),
+                                GetLayoutRequest.getDefaultInstance())));
+    }
+
+    /// {@return the effect that a change would have} Changes nothing.
+    ///
+    /// @param change the change
+    public LayoutPlan planLayout(LayoutChange change) {
+        return changeLayout(change, true);
+    }
+
+    /// Stores a new layout. The replicas move afterwards, while reads and writes continue. They
+    /// have arrived once [#layout] has at least the new version and is settled.
+    ///
+    /// @param change the change
+    /// @return its effect; without moves if it had been made before
+    public LayoutPlan changeLayout(LayoutChange change) {
+        return changeLayout(change, false);
+    }
+
+    private LayoutPlan changeLayout(LayoutChange change, boolean dryRun) {
+        return LayoutPlan.of(
+                RidgelineClient.await(
+                        unaryCalls.command(
+                                AdminGrpc.getChangeLayoutMethod(), change.request(dryRun))));
     }
 
     /// {@return the versions that the nodes support and the logs use, and what blocks an upgrade}

@@ -30,4 +30,19 @@ public record PartitionView(
     public long lastSharedSequence(int otherHistory) {
         return Fork.lastSharedSequence(forks, otherHistory, history);
     }
+
+    /// {@return the state after the replica was removed from this node}
+    public PartitionView removed() {
+        return new PartitionView(
+                null,
+                epoch,
+                history,
+                watermark,
+                lastSequence,
+                Role.NONE,
+                false,
+                skipped,
+                forks,
+                quorum);
+    }
 }

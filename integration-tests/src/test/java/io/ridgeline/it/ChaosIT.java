@@ -3,6 +3,7 @@ package io.ridgeline.it;
 import io.ridgeline.it.chaos.ChaosRun;
 import io.ridgeline.it.process.TestEnvironment;
 import java.nio.file.Path;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
 /// Runs a cluster and its clients while nodes are killed, paused, disconnected, slowed down, wiped
@@ -10,7 +11,8 @@ import org.junit.jupiter.api.Test;
 ///
 /// Longer runs: `-Dit.chaos.runs=20 -Dit.chaos.seconds=60`; with more nodes than replicas:
 /// `-Dit.chaos.spread.seconds=60 -Dit.chaos.nodes=5`; with PostgreSQL:
-/// `-Dit.chaos.mixed.seconds=60`. To repeat a run: `-Dit.seed=`.
+/// `-Dit.chaos.mixed.seconds=60`; with layout changes: `-Dit.chaos.layout.seconds=60`. To repeat a
+/// run: `-Dit.seed=`.
 class ChaosIT {
     @Test
     void threeNodesKeepTheirPromisesDespiteFaults() throws Exception {
@@ -34,7 +36,20 @@ class ChaosIT {
         run("mixed", 3, TestEnvironment.setting("it.chaos.mixed.seconds", 20), true);
     }
 
+    @Test
+    void fiveNodesKeepTheirPromisesWhileNodesJoinAndLeave() throws Exception {
+        run(
+                "layout",
+                TestEnvironment.setting("it.chaos.layout.seconds", 12),
+                (folder, seed) -> new ChaosRun(folder, 5, seed, false).withLayoutChanges());
+    }
+
     private static void run(String name, int nodes, int seconds, boolean hasDatabase)
+            throws Exception {
+        run(name, seconds, (folder, seed) -> new ChaosRun(folder, nodes, seed, hasDatabase));
+    }
+
+    private static void run(String name, int seconds, BiFunction<Path, Long, ChaosRun> create)
             throws Exception {
         int runs = TestEnvironment.setting("it.chaos.runs", 1);
         // The first run uses the printed seed, so that each run can be repeated alone.
@@ -42,7 +57,7 @@ class ChaosIT {
         for (int run = 1; run <= runs; run++, seed++) {
             Path folder = TestEnvironment.folder(ChaosIT.class, name + "-" + run);
             System.out.printf("ChaosIT: %s, run %d of %d, -Dit.seed=%d%n", name, run, runs, seed);
-            new ChaosRun(folder, nodes, seed, hasDatabase).run(seconds);
+            create.apply(folder, seed).run(seconds);
             TestEnvironment.delete(folder);
         }
     }

@@ -3,6 +3,8 @@ package io.ridgeline.cli.json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
 import io.ridgeline.client.AppendResult;
+import io.ridgeline.client.LayoutPlan;
+import io.ridgeline.client.LayoutStatus;
 import io.ridgeline.client.NodeStatus;
 import io.ridgeline.client.PartitionReport;
 import io.ridgeline.client.Position;
@@ -60,6 +62,63 @@ public final class JsonLines {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /// Prints the effect of a change of the layout.
+    public void layoutPlan(LayoutPlan plan, boolean dryRun) {
+        object(() -> {
+            json.writeNumberField("version", plan.layout().version());
+            json.writeBooleanField("dryRun", dryRun);
+            moves("moves", plan.moves());
+            json.writeNumberField("copyMillis", plan.copyTime().toMillis());
+        });
+    }
+
+    /// Prints a layout and its progress.
+    public void layout(LayoutStatus layout) {
+        object(() -> {
+            json.writeNumberField("version", layout.version());
+            json.writeBooleanField("settled", layout.settled());
+            json.writeArrayFieldStart("nodes");
+            for (LayoutStatus.Node node : layout.nodes()) {
+                json.writeStartObject();
+                json.writeStringField("node", node.node());
+                json.writeStringField("zone", node.zone());
+                json.writeBooleanField("responds", node.responds());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeArrayFieldStart("partitions");
+            for (LayoutStatus.Partition each : layout.partitions()) {
+                json.writeStartObject();
+                json.writeNumberField("partition", Integer.toUnsignedLong(each.partition()));
+                nodeNames("nodes", each.nodes());
+                nodeNames("members", each.members());
+                json.writeStringField("coordinator", each.coordinator());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            moves("remainingMoves", layout.remainingMoves());
+            json.writeNumberField("remainingMillis", layout.remainingTime().toMillis());
+        });
+    }
+
+    private void nodeNames(String field, List<String> names) throws IOException {
+        json.writeFieldName(field);
+        json.writeArray(names.toArray(String[]::new), 0, names.size());
+    }
+
+    private void moves(String field, List<LayoutStatus.Move> moves) throws IOException {
+        json.writeArrayFieldStart(field);
+        for (LayoutStatus.Move move : moves) {
+            json.writeStartObject();
+            json.writeNumberField("partition", Integer.toUnsignedLong(move.partition()));
+            json.writeStringField("from", move.from());
+            json.writeStringField("to", move.to());
+            json.writeNumberField("bytes", move.bytes());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     /// Prints an event.

@@ -71,6 +71,11 @@ public final class UnaryCalls {
                 failure -> {});
     }
 
+    /// Asks any node, and others if it does not answer.
+    public <Q, R> CompletableFuture<R> askAny(MethodDescriptor<Q, R> method, Q request) {
+        return call(method, request, NodeSelector.any(nodes, false));
+    }
+
     /// Asks all known nodes once, at the same time.
     ///
     /// @return the answers of those that respond in time; a node with two addresses answers twice

@@ -706,6 +706,11 @@ public final class PartitionReplica {
         return host.partition();
     }
 
+    /// {@return whether the log names this replica}
+    public boolean isMember() {
+        return isCoordinating() || log.memberships().names(host.self(), log.storageId());
+    }
+
     /// {@return whether this replica coordinates}
     public boolean isCoordinating() {
         return role.role() == Role.COORDINATING;

@@ -228,6 +228,21 @@ public final class Shard {
         }
     }
 
+    /// Adds a partition whose log this node may begin together with the other founders, as if
+    /// [ShardSettings#replicas] contained it. Ignored once there is a layout. Called after
+    /// [#start].
+    public void found(PartitionId partition, List<NodeId> founders, long nowNanos) {
+        now = nowNanos;
+        if (layoutVersion > 0 || failed || placements.containsKey(partition)) {
+            return;
+        }
+        List<NodeId> nodes = founders.stream().sorted().toList();
+
+        placements = new TreeMap<>(placements);
+        placements.put(partition, nodes);
+        updateLogs();
+    }
+
     // ---- other nodes ----
 
     /// A frame of an authenticated peer has arrived.
@@ -578,6 +593,18 @@ public final class Shard {
     }
 
     // ---- state ----
+
+    /// {@return whether the log of a partition names the replica on this node}
+    public boolean isMember(PartitionId partition) {
+        HostedReplica hosted = replicas.get(partition);
+        return hosted != null && hosted.replica.isMember();
+    }
+
+    /// {@return the coordinator of a partition without a replica here; null if it is not known}
+    public @Nullable NodeId remoteCoordinator(PartitionId partition) {
+        NodeId coordinator = forwarding.coordinator(partition);
+        return coordinator != null && peers.isAlive(coordinator) ? coordinator : null;
+    }
 
     /// {@return the number of bytes that the shard uses of its [MemoryShares]}
     public long bytesInUse() {

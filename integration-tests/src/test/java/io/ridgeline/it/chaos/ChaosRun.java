@@ -34,6 +34,7 @@ public final class ChaosRun {
     private final boolean smallDisks;
     private final boolean hasDatabase;
     private final Random random;
+    private boolean changesLayout;
 
     /// @param folder a new, empty directory
     /// @param nodes the number of nodes, at least the number of replicas
@@ -46,6 +47,12 @@ public final class ChaosRun {
         // Not drawn from the generator, as generators with similar seeds begin with similar values.
         this.smallDisks = seed % 2 == 0;
         this.random = new Random(seed);
+    }
+
+    /// Lets nodes join and leave the layout during the faults.
+    public ChaosRun withLayoutChanges() {
+        changesLayout = true;
+        return this;
     }
 
     /// Runs the cluster. Fails if a promise is broken or the cluster does not recover.
@@ -96,9 +103,23 @@ public final class ChaosRun {
             cluster.start();
             Nemesis nemesis = new Nemesis(cluster, network, disks, database, random);
             try (Workload workload =
-                    new Workload(
-                            history, List.of(cluster.addresses().split(",")), PARTITIONS, random)) {
+                            new Workload(
+                                    history,
+                                    List.of(cluster.addresses().split(",")),
+                                    PARTITIONS,
+                                    random);
+                    LayoutChurn churn =
+                            changesLayout
+                                    ? new LayoutChurn(
+                                            cluster,
+                                            REPLICAS,
+                                            history,
+                                            new Random(random.nextLong()))
+                                    : null) {
                 nemesis.injectFaults(Duration.ofSeconds(seconds));
+                if (churn != null) {
+                    churn.finish();
+                }
                 // On a busy machine, starting the nodes may have taken all the time.
                 Awaitility.await("enough acknowledged appends")
                         .atMost(60, SECONDS)

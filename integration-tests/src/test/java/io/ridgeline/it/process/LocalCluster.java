@@ -3,6 +3,7 @@ package io.ridgeline.it.process;
 import io.grpc.StatusRuntimeException;
 import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.GetStatusResponse;
+import io.ridgeline.api.v1.MemberStatus;
 import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.spi.tck.FreePorts;
 import io.ridgeline.transport.libp2p.identity.IdentityFile;
@@ -13,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
@@ -196,6 +199,59 @@ public final class LocalCluster implements AutoCloseable {
         members.add(member);
         gossip(member, member(seed));
         return number;
+    }
+
+    /// {@return a cluster in an empty directory, whose nodes are not started yet, and read the
+    /// members from a file}
+    ///
+    /// @param nodes the number of all nodes, including those that [#list] names only later
+    /// @param launcher adds settings for all nodes
+    public static LocalCluster withMembersFile(
+            Path folder, int nodes, UnaryOperator<Node.Launcher> launcher) {
+        LocalCluster cluster = new LocalCluster(folder, nodes);
+        for (Member member : cluster.members) {
+            member.launcher =
+                    launcher.apply(
+                            member.launcher.with(
+                                    "ridgeline.topology.static.members-file",
+                                    folder.resolve("members").toString()));
+        }
+        return cluster;
+    }
+
+    /// Replaces the file of members.
+    public void list(Integer... numbers) {
+        String[] all = memberList(member(1), (_, _, port) -> port).split(",", -1);
+        try {
+            Path next =
+                    Files.write(
+                            folder.resolve("members.next"),
+                            Stream.of(numbers).map(number -> all[number - 1]).toList());
+            Files.move(next, folder.resolve("members"), StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Starts some nodes together, and waits until all running nodes see them as alive.
+    public void join(Integer... joining) {
+        Stream.of(joining).forEach(this::launch);
+        Stream.of(joining).forEach(this::awaitReady);
+        List<String> names = Stream.of(joining).map(number -> member(number).name).toList();
+        for (Node node : nodes()) {
+            Awaitility.await(names + " are alive")
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() ->
+                            node
+                                    .admin()
+                                    .getStatus(GetStatusRequest.getDefaultInstance())
+                                    .getMembersList()
+                                    .stream()
+                                    .filter(each -> each.getState().equals("alive"))
+                                    .map(MemberStatus::getNode)
+                                    .toList()
+                                    .containsAll(names));
+        }
     }
 
     /// Starts all nodes together, and waits until they are ready.

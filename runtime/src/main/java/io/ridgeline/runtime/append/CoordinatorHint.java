@@ -15,7 +15,7 @@ public final class CoordinatorHint {
     public static PartitionCoordinator of(Partition partition, Function<NodeId, String> addresses) {
         PartitionCoordinator.Builder hint =
                 PartitionCoordinator.newBuilder().setPartition(partition.id().value());
-        NodeId coordinator = partition.published().coordinator();
+        NodeId coordinator = partition.coordinator();
         if (coordinator != null) {
             hint.setNode(coordinator.name()).setAddress(addresses.apply(coordinator));
         }

@@ -11,14 +11,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
-/// The record of a cluster: its id, founding facts, and the place of each partition.
+/// The record of a cluster: its id, founding facts, and the first place of each partition. A
+/// [ClusterLayout] can move replicas later.
 ///
 /// All nodes have the same bytes, which never change: if a slot or partition moved silently, its
 /// events could not be found any more.
@@ -235,18 +234,6 @@ public final class ClusterRecord {
             }
         });
         return replicas;
-    }
-
-    /// {@return the partitions of a bucket whose only replica is on the given node}
-    public Set<PartitionId> partitionsOnlyOn(NodeId node, int bucket) {
-        Set<PartitionId> sole = new TreeSet<>();
-        replicasOfBucket(bucket)
-                .forEach((partition, replicas) -> {
-                    if (replicas.equals(List.of(node))) {
-                        sole.add(partition);
-                    }
-                });
-        return sole;
     }
 
     /// {@return the partition that a slot belongs to}

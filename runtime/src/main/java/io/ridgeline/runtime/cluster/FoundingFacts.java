@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The settings that are fixed when a cluster is founded. The place of all data follows from them.
 ///
@@ -19,7 +20,8 @@ import java.util.stream.Collectors;
 /// @param partitions the number of partitions
 /// @param buckets the number of buckets; 0 for `auto`, until the facts are [settled][#settled]
 /// @param replicas the number of replicas of a partition; at most one for each member is used
-/// @param members the founding members, sorted by name
+/// @param members the founding members, sorted by name; empty in the configuration of a node that
+///   only joins
 public record FoundingFacts(
         String cluster, int partitions, int buckets, int replicas, List<FoundingMember> members) {
     private static final int VERSION = 1;
@@ -78,7 +80,7 @@ public record FoundingFacts(
             compare("buckets", configured.buckets, buckets, mismatches);
         }
         compare("replicas", Math.min(configured.replicas, members.size()), replicas, mismatches);
-        if (!configured.nodes().containsAll(nodes())) {
+        if (configured.mayFound() && !configured.nodes().containsAll(nodes())) {
             compare("members", names(configured), names(this), mismatches);
         }
         return mismatches;
@@ -115,6 +117,22 @@ public record FoundingFacts(
                                 ? each.node().name()
                                 : each.node().name() + "(" + each.zone() + ")")
                 .collect(Collectors.joining(","));
+    }
+
+    /// {@return whether a node with this configuration takes part in founding a cluster}
+    public boolean mayFound() {
+        return !members.isEmpty();
+    }
+
+    /// {@return these facts for a node that only joins, and so need not know the founders}
+    public FoundingFacts withoutMembers() {
+        return new FoundingFacts(cluster, partitions, buckets, replicas, List.of());
+    }
+
+    /// {@return the configured facts that must fit the record of a cluster} Once it has a layout,
+    /// the founders may be gone.
+    public FoundingFacts given(@Nullable ClusterLayout layout) {
+        return layout == null ? this : withoutMembers();
     }
 
     /// {@return the founding members}
@@ -160,7 +178,10 @@ public record FoundingFacts(
         return new FoundingFacts(cluster, partitions, buckets, replicas, members);
     }
 
-    static NodeId node(String name) {
+    /// {@return the node with a decoded name}
+    ///
+    /// @throws MalformedDataException if the name is not valid
+    public static NodeId node(String name) {
         try {
             return new NodeId(name);
         } catch (IllegalArgumentException e) {

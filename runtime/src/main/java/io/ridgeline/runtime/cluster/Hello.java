@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// string node, u64 startedAt, string client address, varint length and founding facts, varint
 /// length and record, 0 without one; varint lowest and varint highest protocol version, missing
 /// from nodes that speak only the first one; u64 latest start time of the receiver that the sender
-/// has heard of, missing if there is none. Anything after that is skipped.
+/// has heard of, 0 or missing if there is none; varint length and [ClusterLayout], missing if there
+/// is none. Anything after that is skipped.
 ///
 /// This layout, up to the versions, is the same in all protocol versions. So nodes that share no
 /// version can find out and report it.
@@ -25,14 +26,26 @@ import org.jspecify.annotations.Nullable;
 /// @param versions the protocol versions that the sender speaks
 /// @param founding the founding facts in the sender's record or, without one, in its configuration
 /// @param record the sender's record of the cluster; null while it has none
+/// @param layout the newest layout of the sender; null before the first change
 public record Hello(
         Incarnation run,
         String clientAddress,
         ProtocolVersions versions,
         FoundingFacts founding,
-        @Nullable ClusterRecord record) {
+        @Nullable ClusterRecord record,
+        @Nullable ClusterLayout layout) {
     private static final int KIND = 0x52;
     private static final int VERSION = 1;
+
+    /// Creates the hello of a node without a layout.
+    public Hello(
+            Incarnation run,
+            String clientAddress,
+            ProtocolVersions versions,
+            FoundingFacts founding,
+            @Nullable ClusterRecord record) {
+        this(run, clientAddress, versions, founding, record, null);
+    }
 
     /// {@return whether a message is a hello, and not a frame of the engine}
     public static boolean isHello(ByteBuffer message) {
@@ -59,8 +72,11 @@ public record Hello(
         writeBlock(record == null ? ByteBuffer.allocate(0) : record.encode(), out);
         out.varint(versions.min());
         out.varint(versions.max());
-        if (receiverStart > 0) {
+        if (receiverStart > 0 || layout != null) {
             out.u64(receiverStart);
+        }
+        if (layout != null) {
+            writeBlock(layout.encode(), out);
         }
         return out.finish();
     }
@@ -126,7 +142,17 @@ public record Hello(
                 clientAddress,
                 versions(in),
                 founding,
-                record.hasRemaining() ? ClusterRecord.decode(record) : null);
+                record.hasRemaining() ? ClusterRecord.decode(record) : null,
+                layout(in));
+    }
+
+    private static @Nullable ClusterLayout layout(ByteReader in) {
+        if (in.remaining() <= Long.BYTES) {
+            return null;
+        }
+        in.skip(Long.BYTES);
+        ByteBuffer layout = in.raw(in.count(1));
+        return layout.hasRemaining() ? ClusterLayout.decode(layout) : null;
     }
 
     private static ByteReader reader(ByteBuffer message) {

@@ -107,7 +107,7 @@ public final class Peers {
     public synchronized long awaitLatestOwnStart(long timeoutNanos) throws InterruptedException {
         long deadline = System.nanoTime() + timeoutNanos;
         long left = timeoutNanos;
-        while (left > 0 && !hellos.keySet().containsAll(otherMembers)) {
+        while (left > 0 && !otherMembers.stream().allMatch(this::isHeardOrRemoved)) {
             // Rounded up, since wait(0) would wait forever.
             wait(TimeUnit.NANOSECONDS.toMillis(left) + 1);
             left = deadline - System.nanoTime();
@@ -115,11 +115,78 @@ public final class Peers {
         return latestOwnStart;
     }
 
+    private boolean isHeardOrRemoved(NodeId node) {
+        ClusterLayout layout = own.layout();
+        return hellos.containsKey(node) || (layout != null && layout.removed().contains(node));
+    }
+
+    /// Replaces the layout of this node, which must be saved, and sends it to all members.
+    public void setLayout(ClusterLayout layout) {
+        List<NodeId> receivers;
+        synchronized (this) {
+            own =
+                    new Hello(
+                            own.run(),
+                            own.clientAddress(),
+                            ownVersions,
+                            own.founding(),
+                            own.record(),
+                            layout);
+            receivers = otherMembers;
+            new TreeMap<>(hellos).forEach(this::compare);
+        }
+        receivers.forEach(this::onConnected);
+    }
+
+    /// Sends the layout again if a peer has not announced it.
+    public void resendLayout(NodeId peer) {
+        synchronized (this) {
+            ClusterLayout layout = own.layout();
+            Hello hello = hellos.get(peer);
+            if (layout == null || hello == null || !layout.isNewerThan(hello.layout())) {
+                return;
+            }
+        }
+        onConnected(peer);
+    }
+
+    /// {@return the newest layout of this node and the others of its cluster; empty if none has
+    /// one}
+    public synchronized Optional<ClusterLayout> newestLayout() {
+        ClusterLayout newest = own.layout();
+        for (Hello hello : hellos.values()) {
+            ClusterLayout layout = hello.layout();
+            if (layout != null
+                    && layout.isNewerThan(newest)
+                    && supportsLayouts(hello.run().node())) {
+                newest = layout;
+            }
+        }
+        return Optional.ofNullable(newest);
+    }
+
+    /// {@return whether a node has joined this cluster, and runs a release that supports layouts}
+    public synchronized boolean supportsLayouts(NodeId node) {
+        return !conflicts.containsKey(node)
+                && hello(node)
+                        .filter(hello ->
+                                hello.record() != null
+                                        && hello.versions().max() >= ClusterLayout.PROTOCOL_VERSION)
+                        .isPresent();
+    }
+
     /// Replaces the incarnation of this node, and sends it to all members.
     public void setIncarnation(Incarnation run) {
         List<NodeId> receivers;
         synchronized (this) {
-            own = new Hello(run, own.clientAddress(), ownVersions, own.founding(), own.record());
+            own =
+                    new Hello(
+                            run,
+                            own.clientAddress(),
+                            ownVersions,
+                            own.founding(),
+                            own.record(),
+                            own.layout());
             receivers = otherMembers;
         }
         receivers.forEach(this::onConnected);
@@ -276,13 +343,19 @@ public final class Peers {
                     : mismatches;
         }
         if (ownRecord != null) {
-            return ownRecord.founding().contradictedBy(other.founding()).stream()
+            return ownRecord
+                    .founding()
+                    .contradictedBy(other.founding().given(own.layout()))
+                    .stream()
                     .map(FactMismatch::reversed)
                     .toList();
         }
-        return record != null
-                ? record.founding().contradictedBy(own.founding())
-                : own.founding().settled(1).differencesTo(other.founding().settled(1));
+        if (record != null) {
+            return record.founding().contradictedBy(own.founding().given(other.layout()));
+        }
+        return own.founding().mayFound() && other.founding().mayFound()
+                ? own.founding().settled(1).differencesTo(other.founding().settled(1))
+                : List.of();
     }
 
     /// Waits for the record of a peer, or until this node must found the cluster.
@@ -302,6 +375,12 @@ public final class Peers {
             Optional<Optional<Hello>> known = awaitRecord(System.nanoTime() + reportNanos);
             if (known.isPresent()) {
                 return known.get();
+            }
+            if (!configured.mayFound()) {
+                LOG.info(
+                        "waiting for a node of an existing cluster, since this node may not found one;"
+                                + " check that the others run and know this node");
+                continue;
             }
             LOG.infof(
                     "waiting for %s to found the cluster; for the first start, all founders must run"
@@ -323,7 +402,7 @@ public final class Peers {
                 }
             }
             requireNotRejected();
-            if (hellos.keySet().containsAll(otherFounders)) {
+            if (configured.mayFound() && otherFounders.stream().allMatch(this::isReadyToFound)) {
                 requireMajorityAgrees();
                 if (isFirstFounder()) {
                     return Optional.of(Optional.empty());
@@ -338,13 +417,18 @@ public final class Peers {
         }
     }
 
+    private boolean isReadyToFound(NodeId node) {
+        Hello hello = hellos.get(node);
+        return hello != null && hello.founding().mayFound();
+    }
+
     private boolean isFirstFounder() {
         return own.run().node().equals(configured.nodes().getFirst());
     }
 
     private synchronized String missingFounders() {
         List<NodeId> missing =
-                otherFounders.stream().filter(each -> !hellos.containsKey(each)).toList();
+                otherFounders.stream().filter(each -> !isReadyToFound(each)).toList();
         return missing.isEmpty()
                 ? "node " + configured.nodes().getFirst()
                 : "nodes " + missing.stream().map(NodeId::name).collect(Collectors.joining(", "));
@@ -358,7 +442,8 @@ public final class Peers {
     }
 
     private void requireFits(Hello hello, ClusterRecord record) {
-        List<FactMismatch> mismatches = record.founding().contradictedBy(configured);
+        List<FactMismatch> mismatches =
+                record.founding().contradictedBy(configured.given(hello.layout()));
         if (!mismatches.isEmpty()) {
             FactMismatch first = mismatches.getFirst();
             throw new ConfigurationException(
@@ -407,7 +492,12 @@ public final class Peers {
             receivers = otherMembers;
             updated =
                     new Hello(
-                            own.run(), own.clientAddress(), ownVersions, record.founding(), record);
+                            own.run(),
+                            own.clientAddress(),
+                            ownVersions,
+                            record.founding(),
+                            record,
+                            own.layout());
             own = updated;
             for (Map.Entry<NodeId, Hello> each : new ArrayList<>(hellos.entrySet())) {
                 compare(each.getKey(), each.getValue());

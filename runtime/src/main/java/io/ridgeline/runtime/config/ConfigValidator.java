@@ -29,6 +29,16 @@ final class ConfigValidator {
         number("partitions", config.partitions(), 1, 4_096);
         autoOrNumber("buckets", config.buckets(), 64);
         duration("stop-grace", config.stopGrace());
+        require(
+                List.of("manual", "auto").contains(config.balance()),
+                "balance",
+                config.balance(),
+                "manual or auto");
+        require(
+                config.replaceAfter().toSeconds() > 0 && config.replaceAfter().toDays() <= 365,
+                "replace-after",
+                config.replaceAfter().toString(),
+                "1s to 365d");
         check(config.tls());
         check(config.auth());
         check(config.limits());

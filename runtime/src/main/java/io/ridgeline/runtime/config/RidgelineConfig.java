@@ -25,9 +25,23 @@ public interface RidgelineConfig {
     String cluster();
 
     /// The number of replicas of each partition, 1 to 7, at most one on each node. Fixed when the
-    /// cluster is founded.
+    /// cluster is founded; one with fewer nodes reaches the number as nodes are added.
     @WithDefault("3")
     int replicas();
+
+    /// Whether this node may found a new cluster if its data folder is empty. Set it to `false` on
+    /// nodes that join an existing cluster: they then wait until they reach it.
+    @WithDefault("true")
+    boolean found();
+
+    /// `manual`, or `auto`: new nodes get their share of the partitions without a command, and
+    /// nodes with the label `spare=true` replace silent ones. Use the same value on all nodes.
+    @WithDefault("manual")
+    String balance();
+
+    /// How long a node must be silent before `ridgeline.balance=auto` replaces it.
+    @WithDefault("30m")
+    Duration replaceAfter();
 
     /// The address at which clients reach this node, as host:port. The default is the listening
     /// address; if that is `0.0.0.0`, the name of the machine with the port.

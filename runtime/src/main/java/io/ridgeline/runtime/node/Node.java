@@ -144,9 +144,10 @@ public final class Node {
 
     /// {@return whether load balancers should send clients here}
     ///
-    /// True once every partition with a replica here has a known coordinator; or, after a while
-    /// without one, once those partitions can serve `LOCAL` reads. It then stays true until the
-    /// node stops, even during a failover, when clients would not be served sooner elsewhere.
+    /// True once every partition with a replica here, other than a learner, has a known
+    /// coordinator; or, after a while without one, once those partitions can serve `LOCAL` reads.
+    /// It then stays true until the node stops, even during a failover, when clients would not be
+    /// served sooner elsewhere.
     public boolean isReady() {
         if (stopping || failed) {
             return false;
@@ -161,7 +162,7 @@ public final class Node {
     private boolean hasCoordinators(RunningNode now) {
         boolean mustHaveCoordinator = System.nanoTime() - startedNanos < COORDINATOR_WAIT_NANOS;
         return now.partitions().all().stream()
-                .filter(Partition::isLocal)
+                .filter(Partition::servesReads)
                 .map(Partition::published)
                 .allMatch(state ->
                         state.coordinator() != null || (!mustHaveCoordinator && state.readable()));
@@ -286,7 +287,7 @@ public final class Node {
             action = onFailure;
         }
         started.onRejected(action::accept);
-        scrubber.start(started.loops(), started.partitions().all());
+        scrubber.start(started.loops(), started.partitions().allIncludingSystem());
         LOG.infof(
                 "node %s of cluster %s: %d partitions in %d buckets recovered in %d ms",
                 started.self().node(),

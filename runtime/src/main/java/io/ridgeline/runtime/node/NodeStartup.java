@@ -3,12 +3,16 @@ package io.ridgeline.runtime.node;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.ShardSettings;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.cluster.ClusterRecord;
 import io.ridgeline.runtime.cluster.FoundingFacts;
 import io.ridgeline.runtime.cluster.Hello;
 import io.ridgeline.runtime.cluster.Peers;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.config.RidgelineConfig;
+import io.ridgeline.runtime.layout.LayoutService;
+import io.ridgeline.runtime.layout.LayoutStore;
+import io.ridgeline.runtime.layout.ReplicaSurvey;
 import io.ridgeline.runtime.memory.MemoryBudget;
 import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.provider.ProviderKind;
@@ -36,6 +40,7 @@ import io.ridgeline.spi.transport.TransportProvider;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -67,12 +72,13 @@ final class NodeStartup {
     private final ShardLoopListener listener;
     private final Consumer<Partition> onOpened;
     private final EventStorage storage;
+    private final LayoutStore layouts;
     private final MemoryBudget memory;
     private final Topology topology;
     private final Transport transport;
     private final QuorumPolicy quorum;
 
-    /// @param onOpened called for each partition that has a replica here, before its loop starts
+    /// @param onOpened called for each partition of clients, before its loop starts
     NodeStartup(
             NodeConfiguration configuration,
             ShardLoopListener listener,
@@ -83,6 +89,7 @@ final class NodeStartup {
         this.listener = listener;
         this.onOpened = onOpened;
         this.storage = storage;
+        this.layouts = new LayoutStore(storage);
         this.memory = memory;
         quorum =
                 configuration
@@ -145,14 +152,16 @@ final class NodeStartup {
         FoundingFacts configured = foundingFacts(configuration.values(), topology.view());
         PersistentNodeState state = new PersistentNodeState(storage, configuration.dataFolder());
         Incarnation run = state.newIncarnation(configuration.node(), System.currentTimeMillis());
-        Optional<ClusterRecord> recorded = state.record(configured);
+        ClusterLayout saved = layouts.load().orElse(null);
+        Optional<ClusterRecord> recorded = state.record(configured.given(saved));
         Hello hello =
                 new Hello(
                         run,
                         AdvertisedAddress.of(configuration.values()),
                         Protocol.VERSIONS,
                         recorded.map(ClusterRecord::founding).orElse(configured),
-                        recorded.orElse(null));
+                        recorded.orElse(null),
+                        saved);
         Peers peers = new Peers(hello, configured, this::sendNow);
         topology.onChange(_ -> updateMembers(peers));
         updateMembers(peers);
@@ -166,12 +175,52 @@ final class NodeStartup {
                                 () -> joinOrFound(state, peers, configured, onWaitingForFounders)));
         peers.requireNotRejected();
         Incarnation self = recorded.isPresent() ? run : incarnationAfterDataLoss(run, state, peers);
+        ClusterLayout layout =
+                peers.newestLayout()
+                        .filter(_ -> recorded.isEmpty())
+                        .map(newest -> adopt(newest, peers))
+                        .orElse(saved == null ? ClusterLayout.founding(record) : saved);
         List<ShardLoop> loops = new ArrayList<>();
-        PartitionTable opened = openPartitions(self, record, loops);
-        dispatcher.attach(loops);
+        PartitionTable opened = openPartitions(self, record, layout, loops);
+        ReplicaSurvey survey = new ReplicaSurvey(self.node(), loops, opened, this::sendNow);
+        dispatcher.attach(loops, survey);
         loops.forEach(ShardLoop::start);
+        loops.forEach(ShardLoop::awaitStart);
+        LayoutService layoutService =
+                new LayoutService(
+                        configuration.values(),
+                        layout,
+                        layouts,
+                        peers,
+                        () -> connectedMembers(dispatcher),
+                        loops,
+                        Objects.requireNonNull(opened.getIncludingSystem(ClusterLayout.SYSTEM)),
+                        survey);
+        layoutService.start();
         return new RunningNode(
-                self, storage, topology, transport, peers, dispatcher, loops, opened);
+                self,
+                storage,
+                topology,
+                transport,
+                peers,
+                dispatcher,
+                loops,
+                opened,
+                layoutService);
+    }
+
+    private ClusterLayout adopt(ClusterLayout layout, Peers peers) {
+        layouts.save(layout);
+        peers.setLayout(layout);
+        return layout;
+    }
+
+    private List<Member> connectedMembers(PeerMessageDispatcher dispatcher) {
+        List<NodeId> connected = dispatcher.connected();
+        ClusterView view = topology.view();
+        return view.members().stream()
+                .filter(each -> each.node().equals(view.self()) || connected.contains(each.node()))
+                .toList();
     }
 
     /// A transaction that one node accepts must fit in a message to the others.
@@ -217,12 +266,14 @@ final class NodeStartup {
 
     private static FoundingFacts foundingFacts(RidgelineConfig values, ClusterView view) {
         String buckets = values.buckets();
-        return FoundingFacts.of(
-                values.cluster(),
-                values.partitions(),
-                buckets.equals("auto") ? 0 : Integer.parseInt(buckets),
-                values.replicas(),
-                view);
+        FoundingFacts facts =
+                FoundingFacts.of(
+                        values.cluster(),
+                        values.partitions(),
+                        buckets.equals("auto") ? 0 : Integer.parseInt(buckets),
+                        values.replicas(),
+                        view);
+        return values.found() ? facts : facts.withoutMembers();
     }
 
     private boolean sendNow(NodeId to, ByteBuffer message) {
@@ -235,7 +286,7 @@ final class NodeStartup {
     ///
     /// The record is saved before it is sent to other nodes, so that this node never gives the
     /// cluster a second id.
-    private static ClusterRecord joinOrFound(
+    private ClusterRecord joinOrFound(
             PersistentNodeState state,
             Peers peers,
             FoundingFacts configured,
@@ -252,6 +303,11 @@ final class NodeStartup {
                             });
             if (peer.isPresent() && peer.get().record() != null) {
                 record = peer.get().record();
+                // Saved before the record, with which alone this node could begin a second log.
+                ClusterLayout layout = peer.get().layout();
+                if (layout != null) {
+                    adopt(layout, peers);
+                }
                 LOG.infof(
                         "joining cluster %s, as told by node %s",
                         record.clusterId(), peer.get().run().node());
@@ -278,10 +334,17 @@ final class NodeStartup {
     }
 
     private PartitionTable openPartitions(
-            Incarnation self, ClusterRecord record, List<ShardLoop> loops) {
+            Incarnation self, ClusterRecord record, ClusterLayout layout, List<ShardLoop> loops) {
         List<Partition> opened = new ArrayList<>();
         for (int bucket = 0; bucket < record.buckets(); bucket++) {
             SortedMap<PartitionId, List<NodeId>> replicas = record.replicasOfBucket(bucket);
+            LogBucket log =
+                    storage.bucket(bucket, layouts.unreplicated(record, self.node(), bucket));
+            if (log.partitions().contains(ClusterLayout.SYSTEM)) {
+                replicas.put(
+                        ClusterLayout.SYSTEM,
+                        ClusterLayout.founding(record).nodesOf(ClusterLayout.SYSTEM));
+            }
             ShardSettings settings =
                     EngineSettings.of(
                             configuration.values(),
@@ -293,18 +356,20 @@ final class NodeStartup {
                             quorum,
                             memory.share(MemoryUse.REPLICATION).limitBytes() / record.buckets(),
                             transport.messageBytesMax());
-            LogBucket log = storage.bucket(bucket, record.partitionsOnlyOn(self.node(), bucket));
+
             ShardLoop loop = loop(log, settings);
             loops.add(loop);
-            replicas.forEach((id, nodes) -> {
-                boolean isLocal = nodes.contains(self.node());
-                Partition partition =
-                        isLocal ? loop.openLocal(id, nodes) : loop.addRemote(id, nodes);
-                if (isLocal) {
-                    onOpened.accept(partition);
-                }
+            for (PartitionId id : replicas.headMap(ClusterLayout.SYSTEM).keySet()) {
+                Partition partition = loop.add(id, layout.nodesOf(id));
+                onOpened.accept(partition);
                 opened.add(partition);
-            });
+            }
+            if (bucket == 0) {
+                opened.add(loop.add(ClusterLayout.SYSTEM, layout.nodesOf(ClusterLayout.SYSTEM)));
+            }
+            if (layout.version() > 0) {
+                loop.placeBeforeStart(layout);
+            }
         }
         return new PartitionTable(record.clusterId(), opened, record::partitionOfSlot);
     }

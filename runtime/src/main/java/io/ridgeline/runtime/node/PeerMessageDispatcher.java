@@ -4,6 +4,7 @@ import io.ridgeline.engine.message.FrameReader;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.runtime.cluster.Hello;
 import io.ridgeline.runtime.cluster.Peers;
+import io.ridgeline.runtime.layout.ReplicaSurvey;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.shard.ShardInput;
 import io.ridgeline.runtime.shard.ShardLoop;
@@ -19,6 +20,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /// Passes messages of other nodes to their receivers: frames of the engine to the shard of the same
 /// bucket, and greetings to [Peers].
@@ -34,6 +36,7 @@ final class PeerMessageDispatcher implements MessageHandler {
     private final Map<NodeId, MalformedMessages> malformed = new HashMap<>();
     private final SortedSet<NodeId> connected = new TreeSet<>();
     private volatile List<ShardLoop> loops = List.of();
+    private volatile @Nullable ReplicaSurvey survey;
 
     /// The malformed messages of a peer.
     private static final class MalformedMessages {
@@ -55,7 +58,8 @@ final class PeerMessageDispatcher implements MessageHandler {
     }
 
     /// Passes messages to these loops from now on.
-    void attach(List<ShardLoop> started) {
+    void attach(List<ShardLoop> started, ReplicaSurvey replicaSurvey) {
+        survey = replicaSurvey;
         synchronized (connected) {
             loops = List.copyOf(started);
             connected.forEach(this::notifyConnected);
@@ -85,7 +89,12 @@ final class PeerMessageDispatcher implements MessageHandler {
             if (peers.isIncompatible(from)) {
                 return;
             }
-            onFrame(from, message);
+            ReplicaSurvey attached = survey;
+            if (!ReplicaSurvey.isSurvey(message)) {
+                onFrame(from, message);
+            } else if (attached != null) {
+                attached.onMessage(from, message);
+            }
         } catch (MalformedDataException e) {
             onMalformed(from, e);
         }

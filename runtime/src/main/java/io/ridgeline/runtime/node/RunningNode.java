@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.node;
 
 import io.ridgeline.runtime.cluster.Peers;
+import io.ridgeline.runtime.layout.LayoutService;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.spi.Incarnation;
@@ -14,8 +15,10 @@ import io.ridgeline.spi.topology.Member;
 import io.ridgeline.spi.topology.Topology;
 import io.ridgeline.spi.transport.Transport;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -30,6 +33,7 @@ public final class RunningNode {
     private final PeerMessageDispatcher dispatcher;
     private final List<ShardLoop> loops;
     private final PartitionTable partitions;
+    private final LayoutService layouts;
 
     RunningNode(
             Incarnation self,
@@ -39,7 +43,9 @@ public final class RunningNode {
             Peers peers,
             PeerMessageDispatcher dispatcher,
             List<ShardLoop> loops,
-            PartitionTable partitions) {
+            PartitionTable partitions,
+            LayoutService layouts) {
+        this.layouts = layouts;
         this.self = self;
         this.storage = storage;
         this.topology = topology;
@@ -62,14 +68,24 @@ public final class RunningNode {
         return partitions;
     }
 
+    /// {@return the layout of the cluster, and its changes}
+    public LayoutService layouts() {
+        return layouts;
+    }
+
     /// {@return the loops, one for each bucket}
     public List<ShardLoop> loops() {
         return loops;
     }
 
-    /// {@return the members of the cluster that the topology plugin knows}
+    /// {@return the members of the cluster that the topology plugin knows, except those that were
+    /// removed and have stopped}
     public List<Member> members() {
-        return topology.view().members();
+        Set<NodeId> gone = new HashSet<>(layouts.current().removed());
+        gone.removeIf(node -> node.equals(self.node()) || isConnected(node));
+        return topology.view().members().stream()
+                .filter(each -> !gone.contains(each.node()))
+                .toList();
     }
 
     /// {@return the address at which clients reach a node, as host:port; empty if unknown}
@@ -134,6 +150,7 @@ public final class RunningNode {
     ///
     /// @return whether all loops ended within the grace period
     boolean stopLoops(Duration grace) {
+        layouts.close();
         loops.forEach(loop -> loop.stop(grace.toNanos()));
         // A loop ends by itself after the grace period, unless a stalled disk blocks it.
         long deadline = System.nanoTime() + grace.toNanos() + TimeUnit.SECONDS.toNanos(1);

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.node;
 import io.ridgeline.engine.log.RestoredVote;
 import io.ridgeline.runtime.cluster.ClusterRecord;
 import io.ridgeline.runtime.config.NodeConfiguration;
+import io.ridgeline.runtime.layout.LayoutStore;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -98,7 +99,7 @@ public final class StorageRepair {
                     StorageException.Kind.UNKNOWN_VERSION, String.valueOf(e.getMessage()), e);
         }
         for (int bucket = 0; bucket < record.buckets(); bucket++) {
-            Set<PartitionId> sole = record.partitionsOnlyOn(self, bucket);
+            Set<PartitionId> sole = new LayoutStore(storage).unreplicated(record, self, bucket);
             LogBucket logs = storage.bucket(bucket, sole);
             for (PartitionId partition : logs.partitions()) {
                 checked++;

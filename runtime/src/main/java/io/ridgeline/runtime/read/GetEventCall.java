@@ -121,7 +121,7 @@ final class GetEventCall extends StreamingCall<GetEventRequest> {
                 planner.sequences("visible", received.getVisible(), searched);
         for (Partition partition : searched) {
             Long sequence = visible.get(partition.id());
-            if (sequence != null && partition.isLocal()) {
+            if (sequence != null && partition.servesReads()) {
                 readIndexes.require(partition, sequence, deadlineNanos);
             }
         }

@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.read;
 
+import io.ridgeline.runtime.refusal.ReadRefusals;
+import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
@@ -64,6 +66,10 @@ final class PartitionCursor {
     /// @param lastIndex the last log entry to read, inclusive
     /// @return whether there were any entries
     boolean read(long lastIndex, int bytesMax, EventSink sink) {
+        if (!partition.servesReads()) {
+            // The replica has moved away. If it is on its way back, its log ends too early.
+            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+        }
         if (direction == Direction.BACKWARD && next < 0) {
             return false;
         }

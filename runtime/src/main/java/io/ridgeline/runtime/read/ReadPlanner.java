@@ -304,7 +304,7 @@ final class ReadPlanner {
     ///
     /// @throws RefusedException if this node has no replica of it
     Partition requireLocal(Partition partition) {
-        if (!partition.isLocal()) {
+        if (!partition.servesReads()) {
             throw new RefusedException(
                     ReadRefusals.notReplica(partition.id(), partition.replicas(), addresses));
         }

@@ -85,8 +85,8 @@ public final class ReadService implements AutoCloseable {
         return table;
     }
 
-    /// Adds a partition of this node, so that subscriptions are notified of its new events. Called
-    /// before its shard starts.
+    /// Adds a partition, so that subscriptions are notified of its new events. Called before its
+    /// shard starts.
     public void addPartition(Partition partition) {
         SubscriptionNotifier notifier = new SubscriptionNotifier(partition, executor);
         notifiers.put(partition.id(), notifier);

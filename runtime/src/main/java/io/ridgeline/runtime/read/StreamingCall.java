@@ -145,7 +145,9 @@ abstract class StreamingCall<Q> extends ServerCall.Listener<Q> {
         } catch (RefusedException e) {
             refuse(e.refusal());
         } catch (StorageException e) {
-            LOG.warnf("cannot read events: %s", e.getMessage());
+            if (e.kind() != StorageException.Kind.REMOVED) {
+                LOG.warnf("cannot read events: %s", e.getMessage());
+            }
             refuse(
                     Refusal.of(
                             e.kind() == StorageException.Kind.DAMAGED

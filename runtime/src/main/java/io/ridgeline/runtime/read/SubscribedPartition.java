@@ -91,7 +91,7 @@ final class SubscribedPartition {
     /// @throws RefusedException if the partition is not readable
     boolean mayHaveNewEvents() {
         PartitionView published = cursor.partition().published();
-        if (!published.readable()) {
+        if (!published.readable() || !cursor.partition().servesReads()) {
             throw new RefusedException(ReadRefusals.unreadable(cursor.partition().id()));
         }
         return readSequence < published.lastSequence() || !isAtEnd;

@@ -89,7 +89,7 @@ final class SubscriptionNotifier implements Partition.Listener {
         if (streamCalls.isEmpty()) {
             return;
         }
-        if (lastIndex - notifiedIndex > SCANNED_ENTRIES_MAX) {
+        if (lastIndex - notifiedIndex > SCANNED_ENTRIES_MAX || !partition.servesReads()) {
             wakeAllStreams();
             notifiedIndex = lastIndex;
             return;

@@ -4,11 +4,15 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
 import io.ridgeline.api.v1.AdminGrpc;
+import io.ridgeline.api.v1.ChangeLayoutRequest;
+import io.ridgeline.api.v1.ChangeLayoutResponse;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.FinishUpgradeRequest;
 import io.ridgeline.api.v1.FinishUpgradeResponse;
+import io.ridgeline.api.v1.GetLayoutRequest;
 import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.GetStatusResponse;
+import io.ridgeline.api.v1.Layout;
 import io.ridgeline.api.v1.MemberStatus;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SkipEventResponse;
@@ -19,6 +23,7 @@ import io.ridgeline.api.v1.VerifyReplicaResponse;
 import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.access.AccessControl;
+import io.ridgeline.runtime.layout.LayoutService;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.node.NodeVersion;
 import io.ridgeline.runtime.node.RunningNode;
@@ -111,6 +116,17 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
                 observer);
     }
 
+    @Override
+    public void getLayout(GetLayoutRequest request, StreamObserver<Layout> observer) {
+        LayoutCall.start(node, LayoutService::describe, observer);
+    }
+
+    @Override
+    public void changeLayout(
+            ChangeLayoutRequest request, StreamObserver<ChangeLayoutResponse> observer) {
+        LayoutCall.start(node, layouts -> layouts.change(request), observer);
+    }
+
     /// Executes a command, and answers with the response or the reason for the failure.
     private <R> void execute(
             Function<OperatorCommands, CompletableFuture<Optional<Refusal>>> command,
@@ -163,9 +179,13 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             RunningNode running,
             SortedMap<PartitionId, io.ridgeline.engine.PartitionStatus> partitions) {
         GetStatusResponse.Builder response = nodeStatus().setCluster(running.clusterId());
-        partitions
-                .values()
-                .forEach(each -> response.addPartitions(PartitionStatusMapper.toMessage(each)));
+        partitions.forEach((id, each) -> {
+            if (id.isSystem()) {
+                response.setSystemPartition(PartitionStatusMapper.toMessage(each));
+            } else {
+                response.addPartitions(PartitionStatusMapper.toMessage(each));
+            }
+        });
         for (Member member : running.members()) {
             NodeId name = member.node();
             MemberStatus.Builder status =

@@ -148,7 +148,7 @@ final class OperatorCommands {
 
     private Partition partition(int number) {
         PartitionId id = new PartitionId(number);
-        Partition partition = partitions.get(id);
+        Partition partition = partitions.getIncludingSystem(id);
         if (partition == null) {
             throw new RefusedException(ReadRefusals.unknown(id));
         }

@@ -66,7 +66,7 @@ final class VerifyReplicaCalls {
     }
 
     private static Partition localPartition(RunningNode running, PartitionId id) {
-        Partition partition = running.partitions().get(id);
+        Partition partition = running.partitions().getIncludingSystem(id);
         if (partition == null) {
             throw new RefusedException(ReadRefusals.unknown(id));
         }

@@ -8,7 +8,9 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.LogReader;
+import io.ridgeline.spi.storage.StorageException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A partition as seen by readers and routing. Its state is a volatile field that only the shard's
@@ -22,8 +24,13 @@ public final class Partition {
 
     private final PartitionId id;
     private final ShardLoop loop;
-    private final List<NodeId> replicas;
-    private final @Nullable LogReader reader;
+    private volatile List<NodeId> replicas;
+    private volatile @Nullable LogReader reader;
+    private volatile boolean isLearner;
+
+    /// The coordinator, if only other nodes have replicas and the cluster has a layout.
+    private volatile @Nullable NodeId remoteCoordinator;
+
     private Listener listener = partition -> {};
 
     /// The node to which the engine forwarded the last request, if only other nodes have replicas.
@@ -59,9 +66,26 @@ public final class Partition {
         return loop;
     }
 
-    /// {@return the nodes that have a replica}
+    /// {@return the nodes that should have a replica, and the coordinator} During a move, the
+    /// coordinator may be the only one of them that has the events.
     public List<NodeId> replicas() {
-        return replicas;
+        List<NodeId> placed = replicas;
+        NodeId coordinator = coordinator();
+        return coordinator == null || placed.contains(coordinator)
+                ? placed
+                : Stream.concat(placed.stream(), Stream.of(coordinator)).toList();
+    }
+
+    /// {@return the coordinator; null if unknown}
+    public @Nullable NodeId coordinator() {
+        NodeId coordinator = published.coordinator();
+        return coordinator != null || isLocal() ? coordinator : remoteCoordinator;
+    }
+
+    /// {@return whether this node has a replica that is neither being built nor waiting for its
+    /// removal}
+    public boolean servesReads() {
+        return isLocal() && !isLearner;
     }
 
     /// {@return whether this node has a replica}
@@ -71,12 +95,16 @@ public final class Partition {
 
     /// {@return the reader of the local log}
     ///
-    /// @throws IllegalStateException if the partition is not [local][#isLocal]
+    /// @throws StorageException of kind `REMOVED` if the partition is not [local][#isLocal], which
+    ///   can change at any time
     public LogReader reader() {
-        if (reader == null) {
-            throw new IllegalStateException("partition " + id + " is not on this node");
+        LogReader local = reader;
+        if (local == null) {
+            throw new StorageException(
+                    StorageException.Kind.REMOVED,
+                    "partition " + id + " has moved; ask another node");
         }
-        return reader;
+        return local;
     }
 
     /// {@return the latest state that the engine published: watermark, coordinator and role}
@@ -101,6 +129,31 @@ public final class Partition {
 
     void publish(PartitionView state) {
         published = state;
+    }
+
+    boolean isLearner() {
+        return isLearner;
+    }
+
+    void setLearner(boolean learner) {
+        isLearner = learner;
+    }
+
+    void place(List<NodeId> nodes, @Nullable NodeId coordinator) {
+        replicas = nodes;
+        remoteCoordinator = coordinator;
+    }
+
+    void onOpened(LogReader opened) {
+        reader = opened;
+    }
+
+    /// Reads in progress still need the history and the skipped events of the last state.
+    void onRemoved() {
+        remoteCoordinator = published.coordinator();
+        isLearner = true;
+        reader = null;
+        published = published.removed();
     }
 
     void notifyListener() {

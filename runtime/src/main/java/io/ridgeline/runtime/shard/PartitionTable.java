@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.shard;
 
+import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Slots;
 import java.util.Collection;
@@ -52,13 +53,24 @@ public final class PartitionTable {
         return bySlot[slot];
     }
 
-    /// {@return the partition with a number; null if there is none}
+    /// {@return the partition of clients with a number; null if there is none}
     public @Nullable Partition get(PartitionId id) {
+        return id.isSystem() ? null : partitions.get(id);
+    }
+
+    /// {@return the partition with a number, for operators; null if there is none}
+    public @Nullable Partition getIncludingSystem(PartitionId id) {
         return partitions.get(id);
     }
 
-    /// {@return all partitions, sorted}
+    /// {@return all partitions of clients, sorted}
     public Collection<Partition> all() {
+        return Collections.unmodifiableCollection(
+                partitions.headMap(ClusterLayout.SYSTEM).values());
+    }
+
+    /// {@return all partitions, sorted}
+    public Collection<Partition> allIncludingSystem() {
         return Collections.unmodifiableCollection(partitions.values());
     }
 }

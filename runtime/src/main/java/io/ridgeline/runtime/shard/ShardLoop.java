@@ -4,7 +4,9 @@ import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.Ports;
+import io.ridgeline.engine.Role;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -53,10 +56,10 @@ public final class ShardLoop implements Ports {
     private final MemoryShare replicationMemory;
     private final Mailbox mailbox = new Mailbox();
     private final Shard shard;
-    private final Map<PartitionId, Partition> localPartitions = new TreeMap<>();
-    private final Map<PartitionId, Partition> remotePartitions = new TreeMap<>();
+    private final Map<PartitionId, Partition> partitions = new TreeMap<>();
     private final List<Partition> published = new ArrayList<>();
     private final List<Runnable> afterTurn = new ArrayList<>();
+    private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Thread thread;
     private final InlineExecutionPolicy inlinePolicy = new InlineExecutionPolicy();
@@ -66,6 +69,11 @@ public final class ShardLoop implements Ports {
 
     private boolean storageFailed;
     private boolean maintenanceDue;
+    private @Nullable ClusterLayout layout;
+
+    /// The version of the layout for the shard. It rises even if a recovery has lost versions.
+    private long layoutVersion;
+
     private long maintainedAt;
     private boolean stopping;
 
@@ -100,21 +108,52 @@ public final class ShardLoop implements Ports {
         thread = Thread.ofPlatform().name("ridgeline-bucket-" + bucketNumber).unstarted(this::run);
     }
 
-    /// Opens the log of a partition that has a replica on this node. Called before the start.
+    /// Adds a partition of the bucket. It is local while the shard has a replica; otherwise,
+    /// requests for it are forwarded. Called before the start.
     ///
-    /// @param replicas the nodes that have a replica
-    public Partition openLocal(PartitionId id, List<NodeId> replicas) {
-        return localPartitions.computeIfAbsent(
-                id, key -> new Partition(key, this, replicas, bucket.open(key).reader()));
+    /// @param replicas the nodes that should have a replica
+    public Partition add(PartitionId id, List<NodeId> replicas) {
+        return partitions.computeIfAbsent(id, key -> new Partition(key, this, replicas, null));
     }
 
-    /// Adds a partition that only other nodes have. Requests for it are forwarded. Called before
-    /// the start.
+    /// Passes the saved layout to the shard, after all partitions were added.
+    public void placeBeforeStart(ClusterLayout saved) {
+        place(saved, System.nanoTime());
+    }
+
+    /// Passes a layout to the shard, and updates the routing hints. Repeating it keeps them fresh.
+    public void place(ClusterLayout newest) {
+        submit((_, now) -> place(newest, now));
+    }
+
+    private void place(ClusterLayout next, long now) {
+        if (next.isNewerThan(layout)) {
+            layout = next;
+            layoutVersion = Math.max(layoutVersion + 1, next.version());
+        } else if (!next.equals(layout)) {
+            return;
+        }
+        SortedMap<PartitionId, List<NodeId>> nodes = new TreeMap<>(next.placements());
+        nodes.keySet().retainAll(partitions.keySet());
+        partitions.forEach(
+                (id, partition) -> partition.place(next.nodesOf(id), shard.remoteCoordinator(id)));
+        shard.onLayout(layoutVersion, nodes, now);
+    }
+
+    /// Lets this node take part in the first start of an added partition, see [Shard#found].
+    public void found(PartitionId id, List<NodeId> founders) {
+        submit((running, now) -> running.found(id, founders, now));
+    }
+
+    /// Waits until the shard has published its replicas.
     ///
-    /// @param replicas the nodes that have a replica
-    public Partition addRemote(PartitionId id, List<NodeId> replicas) {
-        return remotePartitions.computeIfAbsent(
-                id, key -> new Partition(key, this, replicas, null));
+    /// @throws RuntimeException the reason why it could not start
+    public void awaitStart() {
+        try {
+            started.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
     }
 
     /// Starts the thread.
@@ -238,6 +277,7 @@ public final class ShardLoop implements Ports {
         try {
             shard.start(System.nanoTime());
             finishTurn(System.nanoTime(), 0, 0);
+            started.complete(null);
             while (!isDone()) {
                 turn();
                 Throwable failed = inlineFailure;
@@ -251,6 +291,7 @@ public final class ShardLoop implements Ports {
             failure = e;
             LOG.errorf(e, "internal error, bucket %d stopped; restart the node", bucketNumber);
             listener.onLoopFailed(this, e);
+            started.completeExceptionally(e);
         } finally {
             ended.countDown();
         }
@@ -323,7 +364,7 @@ public final class ShardLoop implements Ports {
             bytesInUse = used;
         }
         if (!published.isEmpty()) {
-            published.forEach(Partition::notifyListener);
+            published.forEach(this::onPublished);
             published.clear();
         }
         if (!afterTurn.isEmpty()) {
@@ -339,6 +380,19 @@ public final class ShardLoop implements Ports {
         if (appends > 0) {
             listener.onTurn(this, appends, bytes);
         }
+    }
+
+    private void onPublished(Partition partition) {
+        if (partition.published().role() != Role.NONE) {
+            // Before the first layout, only a replica that was deleted can be a learner.
+            if (layout != null || partition.isLearner()) {
+                partition.setLearner(!shard.isMember(partition.id()));
+            }
+            if (!partition.isLocal() && !storageFailed) {
+                partition.onOpened(bucket.open(partition.id()).reader());
+            }
+        }
+        partition.notifyListener();
     }
 
     private void sync() {
@@ -427,7 +481,7 @@ public final class ShardLoop implements Ports {
 
     @Override
     public void published(PartitionId id, PartitionView state) {
-        Partition partition = localPartitions.get(id);
+        Partition partition = partitions.get(id);
         if (partition != null) {
             partition.publish(state);
             published.add(partition);
@@ -437,9 +491,15 @@ public final class ShardLoop implements Ports {
     @Override
     public void record(EngineEvent event) {
         if (event instanceof EngineEvent.Forwarded forwarded) {
-            Partition partition = remotePartitions.get(forwarded.partition());
-            if (partition != null) {
+            Partition partition = partitions.get(forwarded.partition());
+            if (partition != null && !partition.isLocal()) {
                 partition.onForwarded(forwarded.to());
+            }
+        } else if (event instanceof EngineEvent.ReplicaRemoved removed) {
+            Partition partition = partitions.get(removed.partition());
+            if (partition != null) {
+                partition.onRemoved();
+                published.add(partition);
             }
         }
         listener.onEvent(this, event);

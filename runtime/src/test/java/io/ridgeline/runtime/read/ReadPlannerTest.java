@@ -34,7 +34,7 @@ class ReadPlannerTest {
     private final PartitionTable partitions =
             new PartitionTable(
                     QuietLoop.CLUSTER,
-                    List.of(loop.addRemote(FIRST, REPLICAS), loop.addRemote(SECOND, REPLICAS)),
+                    List.of(loop.add(FIRST, REPLICAS), loop.add(SECOND, REPLICAS)),
                     slot -> slot % 2 == 0 ? FIRST : SECOND);
     private final ReadPlanner planner =
             new ReadPlanner(() -> partitions, node -> node + ".example.org:8080");

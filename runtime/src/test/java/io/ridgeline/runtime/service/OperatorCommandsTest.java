@@ -44,7 +44,7 @@ class OperatorCommandsTest {
     private final PartitionTable partitions =
             new PartitionTable(
                     QuietLoop.CLUSTER,
-                    List.of(partition, loop.addRemote(ELSEWHERE, List.of(B))),
+                    List.of(partition, loop.add(ELSEWHERE, List.of(B))),
                     _ -> HERE);
     private final Map<NodeId, ProtocolVersions> versions = new HashMap<>();
     private final OperatorCommands commands = commands(Duration.ofSeconds(10));

@@ -13,7 +13,8 @@ import java.util.Optional;
 /// @param members all members, this node included, sorted by node id
 /// @param founders the members with which the cluster was founded, and their labels at that time,
 ///   sorted by node id. They never change, and must be the same on all nodes; otherwise the nodes
-///   would found different clusters
+///   would found different clusters. Empty if this node does not know them, and can only join an
+///   existing cluster
 public record ClusterView(NodeId self, List<Member> members, List<Member> founders) {
     public ClusterView {
         members = sorted(members);

@@ -119,7 +119,9 @@ final class FounderElection {
         for (long each : vote) {
             MemberState founder = known.get(each);
             if (founder == null) {
-                silent.add("a node that is unknown here or has changed its labels");
+                silent.add(
+                        "a node that is unknown here or has changed its labels (if it was removed,"
+                                + " set ridgeline.topology.gossip.founders=none)");
             } else if (founder.vote().isEmpty()) {
                 silent.add(founder.node().name());
             } else if (!founder.vote().equals(vote)) {
@@ -176,7 +178,8 @@ final class FounderElection {
         if (count == 0) {
             return new Wait(
                     "waiting for an existing cluster; to found a new one, set"
-                            + " ridgeline.topology.gossip.founders");
+                            + " ridgeline.topology.gossip.founders; if its founders were removed,"
+                            + " set it to none");
         }
         if (present.size() < count) {
             return new Wait(

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param key null if datagrams are not authenticated
 /// @param labels the placement labels of this node
 /// @param founders the number of members that found the cluster; 0 if this node joins an existing
-///   one
+///   one; [#NO_FOUNDERS] if it does so without looking for its founders
 /// @param interval the time between two exchanges
 /// @param suspectAfter the silence after which a member is suspect
 record GossipOptions(
@@ -44,6 +44,8 @@ record GossipOptions(
         int founders,
         Duration interval,
         Duration suspectAfter) {
+    static final int NO_FOUNDERS = -1;
+
     static final List<ConfigKey> KEYS =
             List.of(
                     new ConfigKey(
@@ -86,7 +88,8 @@ record GossipOptions(
                             "founders",
                             "0",
                             "Number of nodes that found the cluster, the same on all of them, up to"
-                                    + " 64; 0 for a node that joins later."),
+                                    + " 64; 0 for a node that joins later; none if it joins after"
+                                    + " founders were taken off the allow list."),
                     new ConfigKey("interval", "1s", "Time between two exchanges, 50ms to 1m."),
                     new ConfigKey(
                             "suspect-after",
@@ -150,7 +153,9 @@ record GossipOptions(
                 allow,
                 key,
                 parsed(config, "labels", "labels such as zone=a,rack=7", GossipOptions::labels),
-                (int) config.number("founders", 0, FOUNDERS_MAX),
+                config.text("founders").equals("none")
+                        ? NO_FOUNDERS
+                        : (int) config.number("founders", 0, FOUNDERS_MAX),
                 interval,
                 suspectAfter);
     }

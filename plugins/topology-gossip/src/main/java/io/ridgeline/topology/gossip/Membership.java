@@ -121,12 +121,16 @@ final class Membership {
     /// @throws UncheckedIOException if the changes could not be saved; the next tick tries again
     void onTick(long nowNanos) {
         update(own.withIncarnation(own.incarnation() + 1));
-        if (founders.isEmpty()) {
+        if (awaitsFounders()) {
             advanceFounding(nowNanos);
         }
         if (!savedStates.equals(table.statesToSave())) {
             save(own.vote());
         }
+    }
+
+    private boolean awaitsFounders() {
+        return founders.isEmpty() && options.founders() != GossipOptions.NO_FOUNDERS;
     }
 
     private void update(MemberState next) {
@@ -252,7 +256,7 @@ final class Membership {
                 others.add(seed);
             }
         }
-        boolean founding = founders.isEmpty() || members.isEmpty();
+        boolean founding = awaitsFounders() || members.isEmpty();
         List<HostPort> chosen = sample(members, FANOUT, random);
         chosen.addAll(sample(others, founding ? others.size() : 1, random));
         return chosen;
@@ -266,7 +270,7 @@ final class Membership {
 
     /// {@return the members; empty until the founders are known}
     Optional<ClusterView> view(long nowNanos) {
-        if (founders.isEmpty()) {
+        if (awaitsFounders()) {
             return Optional.empty();
         }
         SortedMap<NodeId, Member> members = new TreeMap<>();

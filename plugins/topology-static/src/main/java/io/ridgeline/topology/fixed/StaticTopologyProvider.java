@@ -10,6 +10,9 @@ import io.ridgeline.spi.topology.Member;
 import io.ridgeline.spi.topology.Topology;
 import io.ridgeline.spi.topology.TopologyProvider;
 import io.ridgeline.spi.transport.Credentials;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Takes the members of the cluster from the configuration: `ridgeline.topology.type=static`.
 public final class StaticTopologyProvider implements TopologyProvider {
     private static final String MEMBERS = "members";
+    private static final String FILE = "members-file";
     private static final String IDENTITY_IN_ADDRESS = "/p2p/";
     private static final Pattern LABEL =
             Pattern.compile("([a-z][a-z0-9-]*)=([A-Za-z0-9._-]{1,63})");
@@ -51,7 +55,12 @@ public final class StaticTopologyProvider implements TopologyProvider {
                                 + " is written as name=address or name=address#identity, unless"
                                 + " the address itself has the identity, such as"
                                 + " /dns4/db1/tcp/4001/p2p/12D3K…; labels may follow, such as"
-                                + " ;zone=a. Empty for a cluster of this node only."));
+                                + " ;zone=a. Empty for a cluster of this node only."),
+                new ConfigKey(
+                        FILE,
+                        "",
+                        "A file with the members, one on each line, in place of the list. Changes"
+                                + " take effect within seconds, without a restart."));
     }
 
     @Override
@@ -60,7 +69,34 @@ public final class StaticTopologyProvider implements TopologyProvider {
             String cluster,
             ProtocolVersions versions,
             Optional<Credentials> credentials) {
-        return new StaticTopology(view(context.node(), context.config().text(MEMBERS)));
+        String members = context.config().text(MEMBERS);
+        String file = context.config().text(FILE);
+        if (file.isBlank()) {
+            return new StaticTopology(view(context.node(), members));
+        }
+        if (!members.isBlank()) {
+            throw new ConfigurationException(KEY, members, "no value, because " + FILE + " is set");
+        }
+        return new FileTopology(() -> read(context.node(), file));
+    }
+
+    private static ClusterView read(NodeId self, String file) {
+        try {
+            List<String> lines =
+                    Files.readAllLines(Path.of(file)).stream()
+                            .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                            .toList();
+            if (lines.isEmpty()) {
+                throw new ConfigurationException("it is empty");
+            }
+            return view(self, String.join(",", lines));
+        } catch (IOException | ConfigurationException e) {
+            throw new ConfigurationException(
+                    "ridgeline.topology.static." + FILE,
+                    file,
+                    "a readable file with one member on each line (" + e.getMessage() + ")",
+                    e);
+        }
     }
 
     private static ClusterView view(NodeId self, String text) {

@@ -9,14 +9,20 @@ import io.ridgeline.spi.ProviderContext;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.config.ProviderConfig;
 import io.ridgeline.spi.tck.TopologyContract;
+import io.ridgeline.spi.topology.ClusterView;
 import io.ridgeline.spi.topology.Member;
 import io.ridgeline.spi.topology.Topology;
 import io.ridgeline.spi.topology.TopologyProvider;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -99,5 +105,36 @@ class StaticTopologyTest extends TopologyContract {
         assertThat(ServiceLoader.load(TopologyProvider.class))
                 .extracting(TopologyProvider::id)
                 .containsExactly("static");
+    }
+
+    @Test
+    void aFileOfMembersIsReadAgainAndIgnoredWhileItIsInvalid(@TempDir Path folder)
+            throws IOException {
+        Path file = Files.writeString(folder.resolve("members"), "# the founder\na=h:1\n");
+        StaticTopologyProvider provider = new StaticTopologyProvider();
+        ProviderConfig config =
+                new ProviderConfig(
+                        "ridgeline.topology.static",
+                        provider.keys(),
+                        Map.of("members-file", file.toString()));
+        try (FileTopology topology =
+                (FileTopology)
+                        provider.create(
+                                new ProviderContext(A, folder, config),
+                                "ridgeline",
+                                ProtocolVersions.FIRST,
+                                Optional.empty())) {
+            List<ClusterView> views = new CopyOnWriteArrayList<>();
+            topology.onChange(views::add);
+            for (String text : List.of("a=h:1\nb=h:2\n", "", "b=h:2", "a=h:1\nb")) {
+                Files.writeString(file, text);
+                topology.reload();
+            }
+
+            Member a = new Member(A, "h:1", "", Map.of());
+            Member b = new Member(new NodeId("b"), "h:2", "", Map.of());
+            assertThat(topology.view()).isEqualTo(new ClusterView(A, List.of(a, b), List.of(a)));
+            assertThat(views).containsExactly(topology.view());
+        }
     }
 }

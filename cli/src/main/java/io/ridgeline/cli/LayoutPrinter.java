@@ -1,0 +1,165 @@
+package io.ridgeline.cli;
+
+import io.ridgeline.cli.json.JsonLines;
+import io.ridgeline.client.LayoutPlan;
+import io.ridgeline.client.LayoutStatus;
+import io.ridgeline.client.Operations;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Prints layouts, their changes and their progress.
+final class LayoutPrinter {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    private final Terminal terminal;
+    private final boolean json;
+
+    LayoutPrinter(Terminal terminal, boolean json) {
+        this.terminal = terminal;
+        this.json = json;
+    }
+
+    void plan(LayoutPlan plan, boolean dryRun) {
+        if (json) {
+            json(lines -> lines.layoutPlan(plan, dryRun));
+            return;
+        }
+        moves(plan.moves());
+        terminal.line(
+                terminal.outStyle()
+                                .good(
+                                        dryRun
+                                                ? "dry run: "
+                                                : "layout " + plan.layout().version() + ": ")
+                        + summary(plan.moves(), plan.copyTime()));
+    }
+
+    /// Prints the progress to standard error until a layout of at least a version is settled.
+    LayoutStatus follow(Operations operations, long version) throws InterruptedException {
+        terminal.flush();
+
+        String printed = "";
+        while (true) {
+            LayoutStatus layout = operations.layout();
+            if (layout.version() >= version && layout.settled()) {
+                return layout;
+            }
+            String progress = progress(layout);
+            if (!json && !progress.equals(printed)) {
+                terminal.err().println("remaining: " + progress);
+                printed = progress;
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    void layout(LayoutStatus layout) {
+        if (!json) {
+            List<LayoutStatus.Partition> ofClients =
+                    layout.partitions().stream()
+                            .filter(each -> each.partition() != LayoutStatus.SYSTEM_PARTITION)
+                            .toList();
+            Table nodes = new Table("node", "zone", "replicas", "coordinates");
+            for (LayoutStatus.Node node : layout.nodes()) {
+                nodes.row(
+                        node.node(),
+                        orDash(node.zone()),
+                        ofClients.stream()
+                                .filter(each -> each.nodes().contains(node.node()))
+                                .count(),
+                        ofClients.stream()
+                                .filter(each -> each.coordinator().equals(node.node()))
+                                .count());
+            }
+            print(nodes);
+            Table partitions = new Table("partition", "should be on", "is on", "coordinator");
+            for (LayoutStatus.Partition each : layout.partitions()) {
+                partitions.row(
+                        Integer.toUnsignedString(each.partition()),
+                        String.join(",", each.nodes()),
+                        orDash(String.join(",", each.members())),
+                        orDash(each.coordinator()));
+            }
+            print(partitions);
+            moves(layout.remainingMoves());
+        }
+        state(layout);
+    }
+
+    /// Prints one line that says whether a layout is settled.
+    void state(LayoutStatus layout) {
+        if (json) {
+            json(lines -> lines.layout(layout));
+            return;
+        }
+        Style style = terminal.outStyle();
+        String name = "layout " + layout.version();
+        terminal.line(
+                (layout.settled()
+                                ? style.good(name + " is settled: ")
+                                : style.warning(name + " is not settled: "))
+                        + progress(layout));
+    }
+
+    private static String progress(LayoutStatus layout) {
+        List<String> silent =
+                layout.nodes().stream()
+                        .filter(node -> !node.responds())
+                        .map(LayoutStatus.Node::node)
+                        .toList();
+        List<String> unknown =
+                layout.partitions().stream()
+                        .filter(each -> !layout.settled() && each.coordinator().isEmpty())
+                        .map(each -> Integer.toUnsignedString(each.partition()))
+                        .toList();
+        return summary(layout.remainingMoves(), layout.remainingTime())
+                + (unknown.isEmpty()
+                        ? ""
+                        : "; no coordinator of partition " + String.join(", ", unknown))
+                + (silent.isEmpty()
+                        ? ""
+                        : "; no answer from " + String.join(", ", silent) + " (start or replace)");
+    }
+
+    private void moves(List<LayoutStatus.Move> moves) {
+        if (moves.isEmpty()) {
+            return;
+        }
+        Table table = new Table("partition", "from", "to", "bytes");
+        for (LayoutStatus.Move move : moves) {
+            table.row(
+                    Integer.toUnsignedString(move.partition()),
+                    orDash(move.from()),
+                    orDash(move.to()),
+                    "%,d".formatted(move.bytes()));
+        }
+        print(table);
+    }
+
+    private static String summary(List<LayoutStatus.Move> moves, Duration time) {
+        return moves.isEmpty()
+                ? "no replica to move"
+                : "%,d %s to move, about %,.1f MB and %,d s"
+                        .formatted(
+                                moves.size(),
+                                moves.size() == 1 ? "replica" : "replicas",
+                                moves.stream().mapToLong(LayoutStatus.Move::bytes).sum() / 1e6,
+                                Math.ceilDiv(time.toMillis(), 1_000));
+    }
+
+    private static String orDash(String text) {
+        return text.isEmpty() ? "-" : text;
+    }
+
+    private void print(Table table) {
+        table.lines(terminal.outStyle()).forEach(terminal::line);
+        terminal.line("");
+    }
+
+    private void json(Consumer<JsonLines> object) {
+        JsonLines lines = new JsonLines(terminal.out());
+        object.accept(lines);
+        lines.flush();
+    }
+}

@@ -1,0 +1,79 @@
+package io.ridgeline.client;
+
+import io.ridgeline.api.v1.AddNode;
+import io.ridgeline.api.v1.Balance;
+import io.ridgeline.api.v1.ChangeLayoutRequest;
+import io.ridgeline.api.v1.MoveReplica;
+import io.ridgeline.api.v1.RemoveNode;
+import io.ridgeline.api.v1.ReplaceNode;
+import java.util.List;
+
+/// A change of the layout, for [Operations#changeLayout] and [Operations#planLayout]. Immutable.
+public final class LayoutChange {
+    private final ChangeLayoutRequest request;
+
+    private LayoutChange(ChangeLayoutRequest.Builder request) {
+        this.request = request.build();
+    }
+
+    /// {@return a change that gives new nodes their share of the partitions}
+    ///
+    /// @param nodes the names of running members of the cluster
+    public static LayoutChange add(String... nodes) {
+        return new LayoutChange(
+                ChangeLayoutRequest.newBuilder()
+                        .setAddNode(AddNode.newBuilder().addAllNodes(List.of(nodes))));
+    }
+
+    /// {@return a change that moves all replicas of a node to a new one}
+    ///
+    /// @param node the name of the old node, which may have failed
+    /// @param by the name of a running member that is not in the layout
+    public static LayoutChange replace(String node, String by) {
+        return new LayoutChange(
+                ChangeLayoutRequest.newBuilder()
+                        .setReplaceNode(ReplaceNode.newBuilder().setNode(node).setBy(by)));
+    }
+
+    /// {@return a change that moves all replicas of some nodes to the others} It is refused with
+    /// [ErrorCode#WOULD_LOSE_REDUNDANCY] if fewer nodes than replicas would be left.
+    ///
+    /// @param nodes the names of the nodes, which may have failed
+    public static LayoutChange remove(String... nodes) {
+        return new LayoutChange(
+                ChangeLayoutRequest.newBuilder()
+                        .setRemoveNode(RemoveNode.newBuilder().addAllNodes(List.of(nodes))));
+    }
+
+    /// {@return a change that spreads replicas and coordinators evenly}
+    public static LayoutChange balance() {
+        return new LayoutChange(
+                ChangeLayoutRequest.newBuilder().setBalance(Balance.getDefaultInstance()));
+    }
+
+    /// {@return a change that moves one replica}
+    ///
+    /// @param partition the number of its partition
+    /// @param from the node that has it
+    /// @param to a node of the layout that does not hold the partition
+    public static LayoutChange move(int partition, String from, String to) {
+        return new LayoutChange(
+                ChangeLayoutRequest.newBuilder()
+                        .setMoveReplica(
+                                MoveReplica.newBuilder()
+                                        .setPartition(partition)
+                                        .setFrom(from)
+                                        .setTo(to)));
+    }
+
+    /// {@return this change, but refused unless the layout has a version}
+    ///
+    /// @param version the version before the change
+    public LayoutChange ifVersion(long version) {
+        return new LayoutChange(request.toBuilder().setExpectedVersion(version));
+    }
+
+    ChangeLayoutRequest request(boolean dryRun) {
+        return request.toBuilder().setDryRun(dryRun).build();
+    }
+}

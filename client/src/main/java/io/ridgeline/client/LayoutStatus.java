@@ -1,0 +1,85 @@
+package io.ridgeline.client;
+
+import io.ridgeline.api.v1.Layout;
+import io.ridgeline.api.v1.ReplicaMove;
+import java.time.Duration;
+import java.util.List;
+
+/// The nodes that should hold each partition, and how far the cluster is from that.
+///
+/// @param version 0 until the first change
+/// @param nodes the nodes that may hold partitions, sorted by name
+/// @param partitions sorted by number, with [#SYSTEM_PARTITION] last
+/// @param remainingMoves the moves that are not complete, in the partitions that have a coordinator
+/// @param remainingTime the estimated time to copy their bytes
+/// @param settled whether all moves are known to be complete, so that removed nodes can be stopped
+public record LayoutStatus(
+        long version,
+        List<Node> nodes,
+        List<Partition> partitions,
+        List<Move> remainingMoves,
+        Duration remainingTime,
+        boolean settled) {
+    /// The partition that stores the layout: 2147483648 as an unsigned number.
+    public static final int SYSTEM_PARTITION = Integer.MIN_VALUE;
+
+    /// Copies the lists.
+    public LayoutStatus {
+        nodes = List.copyOf(nodes);
+        partitions = List.copyOf(partitions);
+        remainingMoves = List.copyOf(remainingMoves);
+    }
+
+    /// A node that may hold partitions.
+    ///
+    /// @param node its name
+    /// @param zone empty if it has none
+    /// @param responds whether it has reported the state of its replicas
+    public record Node(String node, String zone, boolean responds) {}
+
+    /// The place of a partition.
+    ///
+    /// @param partition its number
+    /// @param nodes the nodes that should hold it, the preferred coordinator first
+    /// @param coordinator the node that coordinates it now; empty if none is known
+    /// @param members the nodes that count towards its quorums now; empty without a coordinator
+    public record Partition(
+            int partition, List<String> nodes, String coordinator, List<String> members) {
+        /// Copies the lists.
+        public Partition {
+            nodes = List.copyOf(nodes);
+            members = List.copyOf(members);
+        }
+    }
+
+    /// A replica that moves.
+    ///
+    /// @param partition the number of its partition
+    /// @param from the node that deletes its copy; empty if none does
+    /// @param to the node that gets a copy; empty if none does
+    /// @param bytes the estimated number of bytes to copy
+    public record Move(int partition, String from, String to, long bytes) {
+        static Move of(ReplicaMove move) {
+            return new Move(move.getPartition(), move.getFrom(), move.getTo(), move.getBytes());
+        }
+    }
+
+    static LayoutStatus of(Layout message) {
+        return new LayoutStatus(
+                message.getVersion(),
+                message.getNodesList().stream()
+                        .map(it -> new Node(it.getNode(), it.getZone(), it.getResponds()))
+                        .toList(),
+                message.getPartitionsList().stream()
+                        .map(it ->
+                                new Partition(
+                                        it.getPartition(),
+                                        it.getNodesList(),
+                                        it.getCoordinator(),
+                                        it.getMembersList()))
+                        .toList(),
+                message.getRemainingMovesList().stream().map(Move::of).toList(),
+                Duration.ofMillis(message.getRemainingMillis()),
+                message.getSettled());
+    }
+}

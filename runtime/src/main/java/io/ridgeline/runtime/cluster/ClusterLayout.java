@@ -1,0 +1,169 @@
+package io.ridgeline.runtime.cluster;
+
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.codec.ByteReader;
+import io.ridgeline.spi.codec.ByteWriter;
+import io.ridgeline.spi.codec.MalformedDataException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The nodes that should hold each partition. This is the desired state and a routing hint: only
+/// the log of a partition says which replicas count (L1).
+///
+/// Encoding, version 1: u8 version; varint history, version and replicas; varint number of nodes,
+/// each a string name and a string zone; the names of the removed nodes; varint number of
+/// partitions, for each u32 partition, varint number of nodes, and each as varint index.
+///
+/// @param history the history of the system partition in which the layout was written
+/// @param version 0 for the placement of the founding, which is never stored
+/// @param replicas the number of replicas of each partition of clients
+/// @param zones the nodes that may hold partitions, each with its zone, which may be empty
+/// @param removed the nodes that were removed or replaced
+/// @param placements the nodes of each partition, the preferred coordinator first
+public record ClusterLayout(
+        int history,
+        long version,
+        int replicas,
+        SortedMap<NodeId, String> zones,
+        SortedSet<NodeId> removed,
+        SortedMap<PartitionId, List<NodeId>> placements) {
+    /// The partition that stores the layouts. It belongs to bucket 0.
+    public static final PartitionId SYSTEM = new PartitionId(Integer.MIN_VALUE);
+
+    /// The first version of the protocol and of the logs that supports layouts.
+    public static final int PROTOCOL_VERSION = 2;
+
+    private static final int SYSTEM_REPLICAS = 5;
+    private static final int ENCODING = 1;
+
+    public ClusterLayout {
+        zones = Collections.unmodifiableSortedMap(new TreeMap<>(zones));
+        removed = Collections.unmodifiableSortedSet(new TreeSet<>(removed));
+        SortedMap<PartitionId, List<NodeId>> copy = new TreeMap<>(placements);
+        copy.replaceAll((_, nodes) -> List.copyOf(nodes));
+        placements = Collections.unmodifiableSortedMap(copy);
+    }
+
+    /// {@return version 0, which all nodes derive from the record of the cluster}
+    public static ClusterLayout founding(ClusterRecord record) {
+        FoundingFacts facts = record.founding();
+        SortedMap<NodeId, String> zones = new TreeMap<>();
+        facts.members().forEach(member -> zones.put(member.node(), member.zone()));
+        SortedMap<PartitionId, List<NodeId>> placements = new TreeMap<>();
+        record.placements().forEach((id, placement) -> placements.put(id, placement.replicas()));
+        int count = systemReplicas(facts.replicas(), zones.size());
+        FoundingFacts system = new FoundingFacts(facts.cluster(), 1, 1, count, facts.members());
+        placements.put(SYSTEM, ReplicaPlacement.of(system).getFirst());
+        return new ClusterLayout(0, 0, facts.replicas(), zones, new TreeSet<>(), placements);
+    }
+
+    /// {@return the number of replicas of the system partition} It is small, and needed to repair
+    /// the others, so it has more of them.
+    public static int systemReplicas(int replicas, int nodes) {
+        return Math.min(nodes, Math.max(replicas, SYSTEM_REPLICAS));
+    }
+
+    /// {@return the nodes that may hold partitions, sorted}
+    public Set<NodeId> nodes() {
+        return zones.keySet();
+    }
+
+    /// {@return the nodes that should hold a partition; empty if it does not exist}
+    public List<NodeId> nodesOf(PartitionId partition) {
+        return placements.getOrDefault(partition, List.of());
+    }
+
+    /// {@return whether this layout replaces another one (L2)}
+    ///
+    /// The history comes first: a node that was away during a recovery of the system partition may
+    /// return with versions that were lost and used again.
+    public boolean isNewerThan(@Nullable ClusterLayout other) {
+        return other == null
+                || (history == other.history ? version > other.version : history > other.history);
+    }
+
+    /// {@return this layout with other placements}
+    public ClusterLayout withPlacements(SortedMap<PartitionId, List<NodeId>> other) {
+        return new ClusterLayout(history, version, replicas, zones, removed, other);
+    }
+
+    /// {@return this layout with the next version}
+    ///
+    /// @param systemHistory the present history of the system partition
+    public ClusterLayout withNextVersion(int systemHistory) {
+        return new ClusterLayout(
+                Math.max(history, systemHistory),
+                version + 1,
+                replicas,
+                zones,
+                removed,
+                placements);
+    }
+
+    /// {@return the layout as bytes}
+    public ByteBuffer encode() {
+        ByteWriter out = new ByteWriter(256 + 8 * placements.size());
+        out.u8(ENCODING);
+        out.varint(history);
+        out.varint(version);
+        out.varint(replicas);
+        out.varint(zones.size());
+        zones.forEach((node, zone) -> {
+            out.string(node.name());
+            out.string(zone);
+        });
+        out.strings(removed.stream().map(NodeId::name).toList());
+        List<NodeId> all = List.copyOf(nodes());
+        out.varint(placements.size());
+        placements.forEach((partition, nodes) -> {
+            out.u32(partition.value());
+            out.varint(nodes.size());
+            nodes.forEach(node -> out.varint(all.indexOf(node)));
+        });
+        return out.finish();
+    }
+
+    /// Decodes the result of [#encode].
+    ///
+    /// @throws MalformedDataException if the bytes are damaged or have another version
+    public static ClusterLayout decode(ByteBuffer bytes) {
+        ByteReader in = new ByteReader(bytes.slice());
+        int encoding = in.u8();
+        if (encoding != ENCODING) {
+            throw new MalformedDataException(
+                    "the layout has encoding " + encoding + ", expected " + ENCODING);
+        }
+        int history = in.small();
+        long version = in.size();
+        int replicas = in.small();
+        SortedMap<NodeId, String> zones = new TreeMap<>();
+        for (int left = in.count(3); left > 0; left--) {
+            zones.put(FoundingFacts.node(in.string()), in.string());
+        }
+        SortedSet<NodeId> removed = new TreeSet<>();
+        in.strings().forEach(name -> removed.add(FoundingFacts.node(name)));
+        List<NodeId> all = List.copyOf(zones.keySet());
+        SortedMap<PartitionId, List<NodeId>> placements = new TreeMap<>();
+        for (int left = in.count(6); left > 0; left--) {
+            PartitionId partition = new PartitionId(in.u32());
+            List<NodeId> nodes = new ArrayList<>();
+            for (int count = in.count(1); count > 0; count--) {
+                nodes.add(all.get(in.place(all.size())));
+            }
+            if (nodes.isEmpty() || Set.copyOf(nodes).size() != nodes.size()) {
+                throw new MalformedDataException("partition " + partition + " is on " + nodes);
+            }
+            placements.put(partition, nodes);
+        }
+        return new ClusterLayout(history, version, replicas, zones, removed, placements);
+    }
+}

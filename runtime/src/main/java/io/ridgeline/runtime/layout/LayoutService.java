@@ -1,0 +1,305 @@
+package io.ridgeline.runtime.layout;
+
+import io.ridgeline.api.v1.ChangeLayoutRequest;
+import io.ridgeline.api.v1.ChangeLayoutResponse;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.Layout;
+import io.ridgeline.api.v1.ReplicaMove;
+import io.ridgeline.engine.PartitionStatus;
+import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.Role;
+import io.ridgeline.runtime.cluster.ClusterLayout;
+import io.ridgeline.runtime.cluster.Peers;
+import io.ridgeline.runtime.config.RidgelineConfig;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.shard.ShardLoop;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.storage.LogPosition;
+import io.ridgeline.spi.storage.StorageException;
+import io.ridgeline.spi.topology.Member;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the layout of this node up to date, and changes it for operators. Thread-safe.
+///
+/// A newer layout comes from the system partition or from the hello of another node. It is saved,
+/// then passed to the shards, then sent to all other nodes (L2).
+public final class LayoutService implements AutoCloseable {
+    private static final Logger LOG = Logger.getLogger(LayoutService.class);
+    private static final long ADOPT_INTERVAL_MILLIS = 200;
+    private static final long MAINTAIN_INTERVAL_MILLIS = 1_000;
+
+    private final NodeId self;
+    private final RidgelineConfig config;
+    private final LayoutStore store;
+    private final Peers peers;
+    private final Supplier<List<Member>> connected;
+    private final List<ShardLoop> loops;
+    private final Partition system;
+    private final ReplicaSurvey survey;
+    private final LayoutStream stream;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().daemon().name("ridgeline-layout").factory());
+    private volatile ClusterLayout current;
+
+    // The following fields belong to the thread of the timer.
+    private final AutoBalancer autoBalancer;
+    private LogPosition readUpTo = LogPosition.NONE;
+    private @Nullable List<PartitionId> savedUnreplicated;
+    private String lastFailure = "";
+
+    /// @param initial the layout with which the loops were started
+    /// @param connected the members that this node is connected to, and itself
+    /// @param system the system partition
+    public LayoutService(
+            RidgelineConfig config,
+            ClusterLayout initial,
+            LayoutStore store,
+            Peers peers,
+            Supplier<List<Member>> connected,
+            List<ShardLoop> loops,
+            Partition system,
+            ReplicaSurvey survey) {
+        this.self = new NodeId(config.node());
+        this.config = config;
+        this.current = initial;
+        this.store = store;
+        this.peers = peers;
+        this.connected = connected;
+        this.loops = List.copyOf(loops);
+        this.system = system;
+        this.survey = survey;
+        stream = new LayoutStream(system, peers::clientAddress);
+        autoBalancer = new AutoBalancer(config.replaceAfter());
+    }
+
+    /// Starts the work in the background.
+    public void start() {
+        repeat(this::adoptNewest, ADOPT_INTERVAL_MILLIS);
+        repeat(this::foundSystemPartition, ADOPT_INTERVAL_MILLIS);
+        repeat(this::maintain, MAINTAIN_INTERVAL_MILLIS);
+        if (config.balance().equals("auto")) {
+            repeat(this::balance, MAINTAIN_INTERVAL_MILLIS);
+        }
+    }
+
+    private void repeat(Runnable task, long millis) {
+        ScheduledFuture<?> _ =
+                timer.scheduleWithFixedDelay(
+                        () -> run(task), millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            String failure = String.valueOf(e.getMessage());
+            if (timer.isShutdown() || failure.equals(lastFailure)) {
+                return;
+            }
+            lastFailure = failure;
+            if (e instanceof RefusedException || e instanceof StorageException) {
+                LOG.warnf("cannot update the layout, and will try again: %s", failure);
+            } else {
+                LOG.error("internal error while updating the layout; please report it", e);
+            }
+        }
+    }
+
+    /// {@return the newest layout that this node knows}
+    public ClusterLayout current() {
+        return current;
+    }
+
+    /// {@return the connected members that support layouts, this node included}
+    private SortedMap<NodeId, Member> running() {
+        SortedMap<NodeId, Member> running = new TreeMap<>();
+        for (Member member : connected.get()) {
+            if (peers.supportsLayouts(member.node())) {
+                running.put(member.node(), member);
+            }
+        }
+        return running;
+    }
+
+    private void adoptNewest() {
+        peers.newestLayout().ifPresent(this::adopt);
+        // The node that has appended a layout may have failed before it told any other.
+        PartitionView state = system.published();
+        if (system.servesReads() && state.readable() && !state.watermark().equals(readUpTo)) {
+            stream.read(state.watermark().index()).layout().ifPresent(this::adopt);
+            readUpTo = state.watermark();
+        }
+    }
+
+    private synchronized void adopt(ClusterLayout layout) {
+        if (!layout.isNewerThan(current)) {
+            return;
+        }
+        store.save(layout);
+        current = layout;
+        loops.forEach(loop -> loop.place(layout));
+        peers.setLayout(layout);
+        LOG.infof("layout %d places the partitions on %s", layout.version(), layout.nodes());
+    }
+
+    /// The previous release would take the system partition for one of its own. So it is opened
+    /// only once a log shows that there is no way back. A single node does without it.
+    private void foundSystemPartition() {
+        ClusterLayout layout = current;
+        List<NodeId> founders = layout.nodesOf(system.id());
+        if (layout.version() > 0
+                || system.isLocal()
+                || !founders.contains(self)
+                || running().size() < 2) {
+            return;
+        }
+        List<PartitionStatus> local = survey.localStatus().orElse(List.of());
+        int logVersion =
+                local.isEmpty()
+                        ? survey.ask(running().keySet()).logVersion(layout.placements().firstKey())
+                        : local.stream().mapToInt(PartitionStatus::logVersion).max().orElse(0);
+        if (logVersion >= ClusterLayout.PROTOCOL_VERSION) {
+            system.loop().found(system.id(), founders);
+        }
+    }
+
+    /// Makes up for lost hellos, refreshes the routing hints, and notes where partitions have
+    /// arrived.
+    private void maintain() {
+        ClusterLayout layout = current;
+        if (layout.version() == 0) {
+            return;
+        }
+        running().keySet().forEach(peers::resendLayout);
+        loops.forEach(loop -> loop.place(layout));
+        if (layout.replicas() == 1) {
+            survey.localStatus().ifPresent(this::saveUnreplicated);
+        }
+    }
+
+    private void saveUnreplicated(List<PartitionStatus> replicas) {
+        List<PartitionId> sole =
+                replicas.stream()
+                        .filter(status ->
+                                status.role() == Role.COORDINATING && status.replicas().size() == 1)
+                        .map(PartitionStatus::partition)
+                        .toList();
+        if (!sole.equals(savedUnreplicated)) {
+            store.saveUnreplicated(sole);
+            savedUnreplicated = sole;
+        }
+    }
+
+    private void balance() {
+        ChangeLayoutRequest request =
+                autoBalancer.next(current, running(), System.nanoTime()).orElse(null);
+        if (request == null || system.published().role() != Role.COORDINATING) {
+            return;
+        }
+        change(request);
+        if (request.hasReplaceNode()) {
+            LOG.warnf(
+                    "node %s replaces node %s, which was silent for ridgeline.replace-after",
+                    request.getReplaceNode().getBy(), request.getReplaceNode().getNode());
+        }
+    }
+
+    /// {@return the layout and its progress} Blocks while it asks the other nodes.
+    public Layout describe() {
+        SurveyResult replicas = survey.ask(running().keySet());
+        // The answers follow the hellos that announce a change.
+        ClusterLayout layout = current;
+        return replicas.describe(
+                peers.newestLayout().filter(heard -> heard.isNewerThan(layout)).orElse(layout),
+                copyRate());
+    }
+
+    private long copyRate() {
+        return config.limits().copyRate().asLongValue();
+    }
+
+    /// Changes the layout. Blocks until the new one is confirmed.
+    ///
+    /// @throws RefusedException if the change is not possible, or if this node does not coordinate
+    ///   the system partition
+    public ChangeLayoutResponse change(ChangeLayoutRequest request) {
+        if (current.version() == 0) {
+            requireFirstLayoutAllowed();
+        }
+        LayoutStream.Tail tail = stream.readLatest();
+        SortedMap<NodeId, Member> running = running();
+        SurveyResult replicas = survey.ask(running.keySet());
+        // After a recovery, nodes may have newer layouts than the stream.
+        tail.layout().ifPresent(this::adopt);
+        peers.newestLayout().ifPresent(this::adopt);
+        ClusterLayout before = current;
+        ClusterLayout after = new LayoutPlanner(before, running, config.replicas()).plan(request);
+        // Even without moves, the first layout spreads the coordinators.
+        if (!after.equals(before) || (before.version() == 0 && request.hasBalance())) {
+            after = after.withNextVersion(system.published().history());
+            if (!request.getDryRun()) {
+                if (!stream.append(after, tail)) {
+                    throw new RefusedException(
+                            Refusal.of(
+                                    ErrorCode.NOT_READY,
+                                    "another change of the layout came first; try again"));
+                }
+                adopt(after);
+            }
+        }
+        List<ReplicaMove> moves = replicas.moves(before, after);
+        return ChangeLayoutResponse.newBuilder()
+                .setLayout(replicas.describe(after, copyRate()))
+                .addAllMoves(moves)
+                .setCopyMillis(SurveyResult.copyMillis(moves, copyRate()))
+                .build();
+    }
+
+    /// A node with a layout begins no log, and the previous release would ignore the layout.
+    private void requireFirstLayoutAllowed() {
+        ClusterLayout layout = current;
+        Set<NodeId> running = running().keySet();
+        SurveyResult replicas = survey.ask(running);
+        Set<PartitionId> partitions = layout.placements().headMap(system.id()).keySet();
+        if (partitions.stream()
+                .map(replicas::logVersion)
+                .anyMatch(version -> version > 0 && version < ClusterLayout.PROTOCOL_VERSION)) {
+            throw LayoutPlanner.refused(
+                    "the upgrade is not finished; run 'ridgeline upgrade finish' first");
+        }
+        for (PartitionId partition : partitions) {
+            if (replicas.logVersion(partition) == 0) {
+                throw new RefusedException(
+                        Refusal.of(
+                                ErrorCode.NOT_READY,
+                                "no node reports the log of partition %s; start %s, and try again"
+                                        .formatted(partition, layout.nodesOf(partition))));
+            }
+        }
+        if (layout.nodes().equals(Set.of(self)) && running.size() == 1) {
+            throw LayoutPlanner.refused(
+                    "no other node is connected; see \"Add, replace and remove nodes\" in"
+                            + " docs/operations.md");
+        }
+    }
+
+    /// Stops the work in the background. Does not interrupt it, which would close files.
+    @Override
+    public void close() {
+        timer.shutdown();
+    }
+}

@@ -1,0 +1,87 @@
+package io.ridgeline.runtime.layout;
+
+import io.ridgeline.runtime.cluster.ClusterLayout;
+import io.ridgeline.runtime.cluster.ClusterRecord;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.codec.ByteReader;
+import io.ridgeline.spi.codec.ByteWriter;
+import io.ridgeline.spi.codec.MalformedDataException;
+import io.ridgeline.spi.storage.EventStorage;
+import io.ridgeline.spi.storage.StorageException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// The copy of the newest layout in the storage of this node.
+public final class LayoutStore {
+    private static final String LAYOUT = "layout";
+    private static final String UNREPLICATED = "unreplicated";
+
+    private final EventStorage storage;
+
+    /// @param storage the storage of this node
+    public LayoutStore(EventStorage storage) {
+        this.storage = storage;
+    }
+
+    /// {@return the saved layout; empty before the first change}
+    public Optional<ClusterLayout> load() {
+        try {
+            return storage.read(LAYOUT).map(ClusterLayout::decode);
+        } catch (MalformedDataException e) {
+            throw new StorageException(
+                    StorageException.Kind.UNKNOWN_VERSION,
+                    e.getMessage() + ": start the release that wrote it",
+                    e);
+        }
+    }
+
+    /// Saves a layout durably.
+    public void save(ClusterLayout layout) {
+        storage.write(LAYOUT, layout.encode());
+    }
+
+    /// {@return the partitions of a bucket that no other node holds or should hold}
+    ///
+    /// The layout alone does not tell: the only replica may still be on its way to this node.
+    public Set<PartitionId> unreplicated(ClusterRecord record, NodeId self, int bucket) {
+        ClusterLayout founding = ClusterLayout.founding(record);
+        Set<PartitionId> sole = onlyOn(self, load().orElse(founding));
+        sole.retainAll(
+                storage.read(UNREPLICATED)
+                        .map(LayoutStore::partitions)
+                        .orElseGet(() -> onlyOn(self, founding)));
+        sole.removeIf(id ->
+                id.isSystem()
+                        ? bucket != 0
+                        : Objects.requireNonNull(record.placements().get(id)).bucket() != bucket);
+        return sole;
+    }
+
+    private static Set<PartitionId> onlyOn(NodeId node, ClusterLayout layout) {
+        Set<PartitionId> sole = new TreeSet<>(layout.placements().keySet());
+        sole.removeIf(partition -> !layout.nodesOf(partition).equals(List.of(node)));
+        return sole;
+    }
+
+    private static Set<PartitionId> partitions(ByteBuffer bytes) {
+        ByteReader in = new ByteReader(bytes);
+        Set<PartitionId> partitions = new TreeSet<>();
+        for (int left = in.count(Integer.BYTES); left > 0; left--) {
+            partitions.add(new PartitionId(in.u32()));
+        }
+        return partitions;
+    }
+
+    /// Saves the partitions whose logs name no other node.
+    void saveUnreplicated(List<PartitionId> partitions) {
+        ByteWriter out = new ByteWriter(64);
+        out.varint(partitions.size());
+        partitions.forEach(partition -> out.u32(partition.value()));
+        storage.write(UNREPLICATED, out.finish());
+    }
+}

@@ -1,0 +1,157 @@
+package io.ridgeline.runtime.layout;
+
+import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.ExecuteTransaction;
+import io.ridgeline.engine.Expectation;
+import io.ridgeline.engine.ReadIndexRequest;
+import io.ridgeline.engine.ReadIndexResult;
+import io.ridgeline.engine.StreamCondition;
+import io.ridgeline.runtime.cluster.ClusterLayout;
+import io.ridgeline.runtime.refusal.AppendRefusals;
+import io.ridgeline.runtime.refusal.CommandRefusals;
+import io.ridgeline.runtime.refusal.ReadRefusals;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.NewEvent;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/// The stream `$layout` in the system partition, which orders the changes of the layout. All
+/// methods block.
+final class LayoutStream {
+    private static final String NAME = "$layout";
+    private static final StreamKey KEY = new StreamKey(NAME, NAME);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Partition partition;
+    private final Function<NodeId, String> addresses;
+
+    /// The end of the stream. After a recovery, its version is unrelated to that of the layout.
+    ///
+    /// @param unchanged holds until the next event is appended
+    /// @param layout empty if there is no event, or if the last one was lost
+    record Tail(Expectation unchanged, Optional<ClusterLayout> layout) {}
+
+    /// @param addresses the address at which clients reach a node, as host:port; empty if unknown
+    LayoutStream(Partition partition, Function<NodeId, String> addresses) {
+        this.partition = partition;
+        this.addresses = addresses;
+    }
+
+    /// {@return the end of the stream in the replica on this node}
+    ///
+    /// @param lastIndex the last confirmed entry
+    Tail read(long lastIndex) {
+        for (Entry entry :
+                partition.reader().stream(KEY, Long.MAX_VALUE, Direction.BACKWARD, lastIndex, 1)) {
+            Events event = entry.transaction().events();
+            if (event.next()) {
+                return new Tail(
+                        new Expectation.ExactVersion(event.version()),
+                        event.type().equals(NAME)
+                                ? Optional.of(ClusterLayout.decode(event.data()))
+                                : Optional.empty());
+            }
+        }
+        return new Tail(new Expectation.NoStream(), Optional.empty());
+    }
+
+    /// {@return the end of the stream, with a linearizable read}
+    ///
+    /// @throws RefusedException unless this node coordinates the partition
+    Tail readLatest() {
+        if (!partition.isLocal()) {
+            throw new RefusedException(
+                    ReadRefusals.notReplica(partition.id(), partition.replicas(), addresses));
+        }
+        CompletableFuture<ReadIndexResult> answer = new CompletableFuture<>();
+        partition
+                .loop()
+                .submit((shard, now) ->
+                        shard.onReadIndex(
+                                new ReadIndexRequest(
+                                        partition.id(),
+                                        new ReadIndexRequest.Level.LinearizableElsewhere(),
+                                        now + TIMEOUT_NANOS,
+                                        answer::complete),
+                                now));
+        ReadIndexResult result = await(answer);
+        if (result instanceof ReadIndexResult.Ready ready) {
+            return read(ready.watermark().index());
+        }
+        Refusal refusal = ReadRefusals.of(result, addresses);
+        throw new RefusedException(
+                new Refusal(
+                        refusal.code(),
+                        "only the coordinator of the system partition "
+                                + partition.id()
+                                + " can change the layout; if it has none, start its nodes "
+                                + partition.replicas()
+                                + ", or use 'ridgeline partition recover' if most of them are lost",
+                        refusal.metadata()));
+    }
+
+    /// Appends a layout.
+    ///
+    /// @return false if another one was appended after the given end
+    /// @throws RefusedException if it fails, or if its outcome is unknown
+    boolean append(ClusterLayout layout, Tail after) {
+        NewEvent event =
+                new NewEvent(
+                        UUID.randomUUID(),
+                        NAME,
+                        NAME,
+                        "application/octet-stream",
+                        TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
+                        0,
+                        List.of(),
+                        ByteBuffer.allocate(0),
+                        layout.encode());
+        Transaction transaction = Transaction.of(NAME, List.of(event));
+        CompletableFuture<AppendResult> answer = new CompletableFuture<>();
+        partition
+                .loop()
+                .submit((shard, now) ->
+                        shard.onExecute(
+                                new ExecuteTransaction(
+                                        partition.id(),
+                                        transaction,
+                                        List.of(new StreamCondition(KEY, after.unchanged())),
+                                        now + TIMEOUT_NANOS,
+                                        0,
+                                        List.of(),
+                                        answer::complete),
+                                now));
+        AppendResult result = await(answer);
+        if (result instanceof AppendResult.Appended
+                || result instanceof AppendResult.VersionConflict) {
+            return result instanceof AppendResult.Appended;
+        }
+        throw new RefusedException(
+                result instanceof AppendResult.Indeterminate
+                        ? CommandRefusals.timedOut(partition.id())
+                        : AppendRefusals.of(result, addresses));
+    }
+
+    /// The engine answers by the deadline, unless its disk is stalled.
+    private <T> T await(CompletableFuture<T> answer) {
+        try {
+            return answer.orTimeout(2 * TIMEOUT_NANOS, TimeUnit.NANOSECONDS).join();
+        } catch (CompletionException _) {
+            throw new RefusedException(CommandRefusals.timedOut(partition.id()));
+        }
+    }
+}
