@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Nested;
@@ -122,6 +123,38 @@ public abstract non-sealed class EventStorageContract extends StorageReadContrac
             assertThat(all()).isEmpty();
             assertThat(log.lastVersion(new StreamKey("s", "s"))).isEqualTo(-1);
             assertThat(log.find("s", TestEntries.id(0))).isEmpty();
+        }
+
+        @Test
+        void andFormattingNeverShowAReaderPartsOfALog() throws Exception {
+            LogReader reader = log.reader();
+            FutureTask<Kind> reading =
+                    new FutureTask<>(() ->
+                            kindThrownBy(() -> {
+                                while (true) {
+                                    List<Entry> found =
+                                            reader.entries(1, Long.MAX_VALUE, Integer.MAX_VALUE);
+                                    for (int i = 0; i < found.size(); i++) {
+                                        assertThat(found.get(i).position())
+                                                .isEqualTo(
+                                                        new LogPosition(
+                                                                i + 1L, found.getFirst().epoch()));
+                                    }
+                                }
+                            }));
+            Thread.ofPlatform().daemon().start(reading);
+            for (int epoch = 1; epoch <= 10; epoch++) {
+                log.format();
+                for (int i = 0; i < 300; i++) {
+                    TestEntries.append(log, P, epoch, "s", 1);
+                }
+                bucket.sync();
+                confirmAll();
+                maintain();
+                assertThat(log.state().condition()).isEqualTo(new Condition.Clean());
+            }
+            bucket.remove(P);
+            assertThat(reading.get(60, TimeUnit.SECONDS)).isEqualTo(Kind.REMOVED);
         }
 
         @Test

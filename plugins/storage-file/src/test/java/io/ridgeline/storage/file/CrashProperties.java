@@ -174,4 +174,12 @@ class CrashProperties {
         killRepeatedly(seed);
         damageRepeatedly(seed);
     }
+
+    /// A damaged first batch of a segment that only a mark follows, and a repaired entry that stays
+    /// in memory during a flush.
+    @ParameterizedTest
+    @ValueSource(longs = {158, 170})
+    void seedsWithRemovalsThatHaveFailedBeforePass(long seed) {
+        damageRepeatedly(new Workload(seed).withRemovals());
+    }
 }

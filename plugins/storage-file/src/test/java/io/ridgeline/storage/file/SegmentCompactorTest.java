@@ -85,8 +85,8 @@ class SegmentCompactorTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 7, 23, -1, -23})
-    void oneCopyOfTheDirectorySuffices(int offset) {
+    @ValueSource(ints = {0, 7, 23, 47, -1, -23})
+    void oneCopyOfTheDirectoryAndOfEachTableSuffices(int offset) {
         compact();
         String path = segments().getFirst();
         disk.flip(path, Math.floorMod(offset, disk.length(path)), 1);

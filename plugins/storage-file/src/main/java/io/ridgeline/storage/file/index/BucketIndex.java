@@ -107,7 +107,7 @@ public final class BucketIndex implements AutoCloseable {
         return memTables.getLast();
     }
 
-    /// Adds a table whose entries precede all others.
+    /// Adds a table with a repaired entry.
     void addOldest(MemTable table) {
         memTables.addFirst(table);
     }
@@ -262,15 +262,10 @@ public final class BucketIndex implements AutoCloseable {
             partitions.values().forEach(partition -> partition.dropFlushed(flush));
             // All tables but the one that was begun with the flush.
             List<MemTable> older = memTables.subList(0, memTables.size() - 1);
-            MemTable rest = new MemTable();
-            for (MemTable table : older) {
-                rest.addAll(table, entryRef -> !flush.contains(entryRef));
-            }
             flushed = older.getLast();
-            older.clear();
-            if (rest.idCount() > 0) {
-                memTables.addFirst(rest);
-            }
+            // They stay apart: merged, the postings of a repaired entry would be out of order.
+            older.replaceAll(table -> table.retained(entryRef -> !flush.contains(entryRef)));
+            older.removeIf(table -> table.idCount() == 0);
         }
         // Takes too long to make writers wait for the lock.
         spareTables.keep(flushed);

@@ -149,7 +149,7 @@ public final class PartitionIndex {
                 return false;
             }
             if (tail.isMissing(index)) {
-                // Its postings precede those of all entries that are indexed already.
+                // A table takes postings only in order, and later entries are indexed already.
                 MemTable earlier = new MemTable();
                 addEvents(entry, earlier);
                 bucket.addOldest(earlier);

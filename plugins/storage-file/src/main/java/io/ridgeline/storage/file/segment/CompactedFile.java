@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// file       label, directory, blocks, directory, label
 /// label      u32 magic, u32 original size, u64 salt of the segment, u32 CRC32C of size and directory
 /// directory  for each block: u32 offset in the file, u16 number of its extents
-/// block      for each extent: u16 offset in the block, u16 length; then the bytes of the extents
+/// block      table, table, the bytes of the extents
+/// table      for each extent: u16 offset in the block, u16 length; then u32 CRC32C
 /// ```
 ///
-/// Blocks need no checksum: damage yields wrong bytes in one block, which the checksums of batches
-/// and records reveal.
+/// The copies ensure that a flipped bit damages one record at most, as in any segment. If both
+/// tables are damaged, the block has wrong bytes, which the checksums of its records reveal.
 public final class CompactedFile implements DiskFile {
     private static final int MAGIC = 0x52_4C_43_31;
     private static final int BLOCK_BYTES = 16 << 10;
@@ -135,9 +136,15 @@ public final class CompactedFile implements DiskFile {
         long at = directory.getInt(block * ROW_BYTES);
         ByteBuffer extents =
                 ByteBuffer.allocate(
-                        directory.getChar(block * ROW_BYTES + Integer.BYTES) * EXTENT_BYTES);
-        at += source.read(extents, at);
-        extents.clear();
+                        directory.getChar(block * ROW_BYTES + Integer.BYTES) * EXTENT_BYTES
+                                + Integer.BYTES);
+        int checksumAt = extents.capacity() - Integer.BYTES;
+        source.read(extents, at);
+        if (extents.getInt(checksumAt) != checksum(extents, checksumAt)) {
+            source.read(extents.clear(), at + extents.capacity());
+        }
+        at += 2L * extents.capacity();
+        extents.clear().limit(checksumAt);
         while (extents.hasRemaining()) {
             int start = extents.getChar();
             int length = extents.getChar();
@@ -148,6 +155,12 @@ public final class CompactedFile implements DiskFile {
             }
             at += length;
         }
+    }
+
+    private static int checksum(ByteBuffer table, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(table.slice(0, length));
+        return (int) crc.getValue();
     }
 
     @Override
@@ -183,7 +196,7 @@ public final class CompactedFile implements DiskFile {
         private final ByteBuffer directory;
         private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
         private final ByteBuffer data = ByteBuffer.allocate(BLOCK_BYTES);
-        private final ByteBuffer encoded = ByteBuffer.allocate(BLOCK_BYTES + EXTENT_BYTES);
+        private final ByteBuffer encoded = ByteBuffer.allocate(2 * BLOCK_BYTES);
         private int end;
 
         /// @param file an empty file, which the caller closes
@@ -224,6 +237,8 @@ public final class CompactedFile implements DiskFile {
                 }
             }
             directory.putInt(end).putChar((char) (encoded.position() / EXTENT_BYTES));
+            encoded.putInt(checksum(encoded, encoded.position()));
+            encoded.put(encoded.slice(0, encoded.position()));
             write(encoded.put(data.flip()).flip());
             block.clear();
         }

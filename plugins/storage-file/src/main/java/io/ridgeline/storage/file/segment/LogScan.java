@@ -251,9 +251,12 @@ public final class LogScan {
                 && reader.isIntact(offset, first)) {
             return true;
         }
-        // The second batch may be a copy that was part of the same torn write. The third one proves
-        // that the first one was durable.
-        return reader.findBatch(offset, reader.size(), header.firstBatch() + 2) >= 0
+        // A later batch proves that the first one was durable, unless it is a copy that was part of
+        // the same torn write.
+        long later = reader.findBatch(offset, reader.size(), header.firstBatch() + 1);
+        @Nullable Batch second = later < 0 ? null : reader.batch(later);
+        return (second != null && !second.isCopy())
+                || reader.findBatch(offset, reader.size(), header.firstBatch() + 2) >= 0
                 || reader.location(offset) < provenEnd;
     }
 
