@@ -385,4 +385,15 @@ class SingleReplicaTest {
             assertThat(results).singleElement().isEqualTo(new ReadIndexResult.OtherHistory(P, 0));
         }
     }
+
+    @Test
+    void reportedDamageLeavesTheRestOfTheLogReadable() {
+        SingleNode node = SingleNode.started();
+        node.appended(SingleNode.one(1, "s"));
+        long index = node.ports.published(P).watermark().index();
+        node.bucket.log(P).damage(index, index);
+        node.shard.repairKnownDamage(node.now);
+        node.settle();
+        assertThat(node.ports.published(P).readable()).isTrue();
+    }
 }

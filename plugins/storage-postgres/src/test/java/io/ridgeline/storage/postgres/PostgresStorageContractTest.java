@@ -59,7 +59,8 @@ class PostgresStorageContractTest extends DurableStorageContract {
                         settings,
                         """
                         SELECT sum(pg_relation_size(name)
-                          - (SELECT coalesce(sum(avail), 0) FROM public.pg_freespace(name)))
+                          - (SELECT coalesce(sum(public.pg_freespace(name, page)), 0)
+                             FROM generate_series(0, pg_relation_size(name) / 8192 - 1) AS page))
                         FROM unnest('{entry,event}'::regclass[]) AS name
                         """));
     }
