@@ -100,13 +100,24 @@ class LayoutIT {
 
     private static void addReplaceAndRemove(
             LocalCluster cluster, Operations operations, ClusterLoad load) {
-        double before = throughput(load, () -> load.awaitMore(WRITES + load.acknowledged() / 10));
+        // Watching the cluster costs throughput, so it is also watched while nothing moves.
+        Runnable steady =
+                () -> {
+                    long goal = load.acknowledged() + WRITES / 2 + load.acknowledged() / 10;
+                    watchCopies(cluster, operations, () -> {}, _ -> load.acknowledged() >= goal);
+                };
         BiConsumer<String, LayoutChange> measured =
                 (name, change) -> {
-                    double during =
-                            throughput(
-                                    load,
-                                    () -> changeKeepingAllCopies(cluster, operations, change));
+                    long old = operations.layout().version();
+                    Runnable moving =
+                            () ->
+                                    watchCopies(
+                                            cluster,
+                                            operations,
+                                            () -> operations.changeLayout(change),
+                                            layout -> layout.version() > old && layout.settled());
+                    double before = throughput(load, steady);
+                    double during = throughput(load, moving);
                     System.out.printf(
                             "LayoutIT: %s: %,.0f appends/s, %.0f %% of the %,.0f before%n",
                             name, during, 100 * during / before, before);
@@ -128,13 +139,16 @@ class LayoutIT {
     }
 
     /// Whenever it looks, three replicas of each partition have all events from before the change.
-    private static void changeKeepingAllCopies(
-            LocalCluster cluster, Operations operations, LayoutChange change) {
+    private static void watchCopies(
+            LocalCluster cluster,
+            Operations operations,
+            Runnable change,
+            Predicate<LayoutStatus> isDone) {
         Map<Integer, Long> confirmed = new HashMap<>();
         replicas(cluster)
                 .forEach(each ->
                         confirmed.merge(each.getPartition(), each.getWatermark(), Math::min));
-        long version = operations.changeLayout(change).layout().version();
+        change.run();
         await(
                 operations,
                 layout -> {
@@ -148,7 +162,7 @@ class LayoutIT {
                                             each.getPartition() == partition
                                                     && each.getWatermark() >= sequence)
                                     .hasSizeGreaterThanOrEqualTo(3));
-                    return layout.version() == version && layout.settled();
+                    return isDone.test(layout);
                 });
     }
 

@@ -124,6 +124,45 @@ class PeersTest {
             assertThat(founds.get(30, TimeUnit.SECONDS)).isTrue();
         }
 
+        @Test
+        void foundsNothingIfItOrAnotherFounderMayOnlyJoin() {
+            for (boolean mayFound : List.of(false, true)) {
+                Peers peers = peers(mayFound ? THREE : THREE.withoutMembers());
+                forming(peers, "n2", THREE);
+                forming(peers, "n3", mayFound ? THREE.withoutMembers() : THREE);
+                // Only a node that waits notices the interrupt.
+                Thread.currentThread().interrupt();
+                assertThatThrownBy(() -> peers.awaitRecord(LONG, waited -> {}))
+                        .isInstanceOf(InterruptedException.class);
+            }
+        }
+
+        @Test
+        void needNotListTheFoundersOfAClusterWithALayoutAndIgnoresLayoutsOfOthers()
+                throws Exception {
+            Peers peers = peers(founding("ridgeline", 32, 0, 3, "n1", "n2", "n4"));
+            ClusterRecord record = ClusterRecord.initial(ID, THREE);
+            ClusterLayout layout = ClusterLayout.founding(record).withNextVersion(0);
+            announce(peers, "n2", record, layout);
+            assertThat(peers.awaitRecord(LONG, waited -> {}).map(Hello::layout)).contains(layout);
+
+            peers.setRecord(record);
+            announce(
+                    peers,
+                    "n3",
+                    ClusterRecord.initial(new UUID(8, 9), THREE),
+                    layout.withNextVersion(0));
+            assertThat(peers.newestLayout()).contains(layout);
+        }
+
+        private static void announce(
+                Peers peers, String node, ClusterRecord record, ClusterLayout layout) {
+            Incarnation run = new Incarnation(new NodeId(node), 7);
+            peers.onHello(
+                    run.node(),
+                    new Hello(run, "", new ProtocolVersions(1, 2), THREE, record, layout).encode());
+        }
+
         /// The silent founder may have the record.
         @Test
         void foundsNoClusterWhileAFounderIsSilent() throws Exception {

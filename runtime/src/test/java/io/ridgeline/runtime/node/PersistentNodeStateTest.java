@@ -3,9 +3,11 @@ package io.ridgeline.runtime.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.cluster.ClusterRecord;
 import io.ridgeline.runtime.cluster.FoundingFacts;
 import io.ridgeline.runtime.cluster.FoundingMember;
+import io.ridgeline.runtime.layout.LayoutStore;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.config.ConfigurationException;
@@ -14,9 +16,11 @@ import io.ridgeline.spi.storage.LogBucket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -116,5 +120,20 @@ class PersistentNodeStateTest {
         assertThatThrownBy(() -> state().record(configured))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining(message);
+    }
+
+    @Test
+    void aPartitionThatMovesIsUnreplicatedOnNeitherNode() {
+        ClusterRecord record = ClusterRecord.initial(ID, founding(2, 1, "n1", "n2"));
+        NodeId self = new NodeId("n1");
+        LayoutStore layouts = new LayoutStore(storage);
+        assertThat(layouts.unreplicated(record, self, 0)).containsExactly(new PartitionId(0));
+
+        ClusterLayout first = ClusterLayout.founding(record);
+        SortedMap<PartitionId, List<NodeId>> placements = new TreeMap<>(first.placements());
+        placements.put(new PartitionId(0), List.of(self, new NodeId("n2")));
+        placements.put(new PartitionId(1), List.of(self));
+        layouts.save(first.withPlacements(placements).withNextVersion(0));
+        assertThat(layouts.unreplicated(record, self, 0)).isEmpty();
     }
 }
