@@ -1,9 +1,8 @@
 package io.ridgeline.cli;
 
-import io.ridgeline.cli.json.JsonLines;
+import io.ridgeline.client.ClusterHealth;
 import io.ridgeline.client.Operations;
-import io.ridgeline.client.RidgelineClient;
-import java.util.concurrent.Callable;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,9 +14,18 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "partition",
-        description = "'partition transfer': let another node coordinate a partition.",
+        description = "Move, verify, repair or recover a partition.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {PartitionCommand.Transfer.class, MoveCommand.class, VerifyCommand.class})
+        subcommands = {
+            PartitionCommand.Transfer.class,
+            MoveCommand.class, ReplicaCommand.Sync.class,
+            ReplicaCommand.Drain.class,
+            ReplicaCommand.Return.class,
+            ReplicaCommand.Rebuild.class,
+            VerifyCommand.class,
+            RecoverCommand.class,
+            RejoinCommand.class
+        })
 final class PartitionCommand implements Runnable {
     @ParentCommand Ridgeline ridgeline;
     @Spec CommandSpec spec;
@@ -39,11 +47,7 @@ final class PartitionCommand implements Runnable {
                 "Writes wait for a moment, but none fails. The partition stays there until that node"
                         + " stops or fails."
             })
-    static final class Transfer implements Callable<Integer> {
-        @ParentCommand PartitionCommand partitions;
-        @Spec CommandSpec spec;
-        @Mixin CommonOptions common = new CommonOptions();
-        @Mixin ServerOptions server = new ServerOptions();
+    static final class Transfer extends PartitionSubcommand {
 
         @Parameters(paramLabel = "PARTITION", description = "The number of the partition.")
         String partition = "";
@@ -62,41 +66,40 @@ final class PartitionCommand implements Runnable {
                                 + " Writes can fail, but no acknowledged event is lost.")
         boolean force;
 
-        @SuppressWarnings("NullAway.Init") // set by picocli
-        Transfer() {}
-
         @Override
-        public Integer call() {
-            int number = number();
-            Terminal terminal = partitions.ridgeline.terminal();
-            try (RidgelineClient client = server.connect(terminal)) {
-                Operations operations = client.operations();
-                if (force) {
-                    operations.takeOver(number, node);
-                } else {
-                    operations.transfer(number, node);
-                }
-            }
-            if (common.json) {
-                JsonLines lines = new JsonLines(terminal.out());
-                lines.transferred(number, node);
-                lines.flush();
+        int run(Operations operations) {
+            int number = number(partition);
+            if (dryRun) {
+                check(operations.health(), number);
+                print(
+                        "",
+                        "%s can take over partition %s".formatted(node, partition),
+                        json -> json.replica(number, node, "unchanged"));
+                return 0;
+            } else if (force) {
+                operations.takeOver(number, node);
             } else {
-                terminal.line(
-                        terminal.outStyle().good("transferred: ")
-                                + "%s coordinates partition %s".formatted(node, partition));
+                operations.transfer(number, node);
             }
+            print(
+                    "transferred",
+                    "%s coordinates partition %s".formatted(node, partition),
+                    json -> json.transferred(number, node));
             return 0;
         }
 
-        private int number() {
-            try {
-                return Integer.parseUnsignedInt(partition);
-            } catch (NumberFormatException e) {
-                throw new ParameterException(
-                        spec.commandLine(),
-                        "PARTITION must be a number, as in 'ridgeline status': '" + partition + "'",
-                        e);
+        private void check(ClusterHealth health, int number) {
+            if (force
+                    && health.replica(number, node).isEmpty()
+                    && health.nodes(number).contains(node)) {
+                // The coordinator does not answer, and a forced transfer does not need it.
+                return;
+            }
+            String degraded = replica(health, number, node).degraded();
+            if (!degraded.isEmpty() && !(force && degraded.equals("BEHIND"))) {
+                throw refused(
+                        "the replica on %s is %s; choose another one, or see 'ridgeline status'"
+                                .formatted(node, degraded.toLowerCase(Locale.ROOT)));
             }
         }
     }

@@ -1,10 +1,16 @@
 package io.ridgeline.cli;
 
 import io.ridgeline.cli.json.JsonLines;
+import io.ridgeline.client.ClusterHealth;
 import io.ridgeline.client.NodeStatus;
 import io.ridgeline.client.RidgelineClient;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -33,24 +39,54 @@ final class StatusCommand implements Callable<Integer> {
     public Integer call() {
         Terminal terminal = ridgeline.terminal();
         try (RidgelineClient client = server.connect(terminal)) {
-            print(client.status(), terminal);
+            NodeStatus status = client.status();
+            print(status, findings(client, status), terminal);
             while (watch && !Thread.currentThread().isInterrupted()) {
                 terminal.flush();
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
-                NodeStatus status = client.status();
+                status = client.status();
+                List<ClusterHealth.Finding> findings = findings(client, status);
                 if (terminal.outIsTerminal() && !common.json) {
                     terminal.line(CLEAR_SCREEN);
                 }
-                print(status, terminal);
+                print(status, findings, terminal);
             }
         }
         return 0;
     }
 
-    private void print(NodeStatus status, Terminal terminal) {
+    private static List<ClusterHealth.Finding> findings(RidgelineClient client, NodeStatus status) {
+        // A node that is starting knows neither members nor partitions.
+        return status.members().isEmpty() ? List.of() : client.operations().health().findings();
+    }
+
+    /// Prints one line for equal findings of several partitions.
+    private static void print(List<ClusterHealth.Finding> findings, Terminal terminal) {
+        Map<ClusterHealth.Finding, List<Integer>> grouped = new LinkedHashMap<>();
+        for (ClusterHealth.Finding each : findings) {
+            grouped.computeIfAbsent(
+                            new ClusterHealth.Finding(0, each.node(), each.code(), each.message()),
+                            _ -> new ArrayList<>())
+                    .add(each.partition());
+        }
+        grouped.forEach((finding, partitions) -> {
+            String code = finding.code().toLowerCase(Locale.ROOT).replace('_', ' ');
+            String label =
+                    finding.node().isEmpty()
+                            ? code
+                            : "degraded (%s) on %s".formatted(code, finding.node());
+            terminal.line(
+                    terminal.outStyle().warning(label + ": ")
+                            + PartitionList.format(partitions)
+                            + ": "
+                            + finding.message());
+        });
+    }
+
+    private void print(NodeStatus status, List<ClusterHealth.Finding> findings, Terminal terminal) {
         if (common.json) {
             JsonLines lines = new JsonLines(terminal.out());
-            lines.status(status);
+            lines.status(status, findings);
             lines.flush();
             return;
         }
@@ -95,20 +131,12 @@ final class StatusCommand implements Callable<Integer> {
                     partition.epoch(),
                     "%,d".formatted(partition.watermark() + 1),
                     partition.unconfirmedEntries(),
-                    partition.role().toLowerCase(java.util.Locale.ROOT),
+                    partition.role().toLowerCase(Locale.ROOT),
                     String.join(" ", partition.replicas()));
         }
         partitions.lines(style).forEach(terminal::line);
         terminal.line("%,d events in %,d partitions".formatted(events, status.partitions().size()));
-        long stopped =
-                status.partitions().stream()
-                        .filter(partition -> partition.role().equals("STOPPED"))
-                        .count();
-        if (stopped > 0) {
-            terminal.line(
-                    style.bad("%,d partitions are stopped on this node".formatted(stopped))
-                            + "; /q/health/well on its management port says why");
-        }
+        print(findings, terminal);
     }
 
     /// Describes the protocol version in use, and the range that the member supports.

@@ -1,11 +1,13 @@
 package io.ridgeline.client;
 
 import io.ridgeline.api.v1.AdminGrpc;
+import io.ridgeline.api.v1.ChangeReplicaRequest;
 import io.ridgeline.api.v1.FinishUpgradeRequest;
 import io.ridgeline.api.v1.FinishUpgradeResponse;
 import io.ridgeline.api.v1.GetLayoutRequest;
 import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.SkipEventRequest;
+import io.ridgeline.api.v1.SyncReplicaRequest;
 import io.ridgeline.api.v1.TransferPartitionRequest;
 import io.ridgeline.client.internal.UnaryCalls;
 import java.util.List;
@@ -127,6 +129,61 @@ public final class Operations {
         ClusterVerifier verifier = new ClusterVerifier(client, unaryCalls);
         verifier.partitions()
                 .forEach(partition -> reports.accept(verifier.verify(partition, dryRun)));
+    }
+
+    /// {@return the state of all partitions and their replicas} Needs no role.
+    ///
+    /// Asks all nodes, and waits up to two seconds for those that do not answer.
+    public ClusterHealth health() {
+        // The answer contains the addresses of all nodes.
+        client.status();
+        return new ClusterHealth(
+                RidgelineClient.await(
+                        unaryCalls.askAll(
+                                AdminGrpc.getGetStatusMethod(),
+                                GetStatusRequest.getDefaultInstance())),
+                client.partitions());
+    }
+
+    /// {@return the commands for partitions that have lost their quorum, in their present state}
+    public QuorumRecovery recovery() {
+        return new QuorumRecovery(client, unaryCalls, health());
+    }
+
+    /// Takes a replica out of service, brings it back, or starts to rebuild it; [#health] shows the
+    /// progress. Refused if fewer than a quorum of intact copies would remain.
+    ///
+    /// @param partition the number of its partition
+    /// @param node the name of its node. If that coordinates the partition, it hands it over first
+    /// @param action the change
+    /// @param dryRun whether only to check that the change is possible
+    public void changeReplica(int partition, String node, ReplicaAction action, boolean dryRun) {
+        RidgelineClient.await(
+                unaryCalls.command(
+                        AdminGrpc.getChangeReplicaMethod(),
+                        ChangeReplicaRequest.newBuilder()
+                                .setPartition(partition)
+                                .setNode(node)
+                                .setAction(ChangeReplicaRequest.Action.valueOf(action.name()))
+                                .setDryRun(dryRun)
+                                .build()));
+    }
+
+    /// Lets a replica catch up at once, without a rate limit; [#health] shows the progress.
+    ///
+    /// @param partition the number of its partition
+    /// @param node the name of its node
+    public void syncReplica(int partition, String node) {
+        // The answer contains the addresses of all nodes.
+        client.status();
+        RidgelineClient.await(
+                unaryCalls.commandAt(
+                        node,
+                        AdminGrpc.getSyncReplicaMethod(),
+                        SyncReplicaRequest.newBuilder()
+                                .setPartition(partition)
+                                .setNode(node)
+                                .build()));
     }
 
     /// Hides an event that consumers cannot process. This cannot be undone.

@@ -17,13 +17,17 @@ import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.client.ReplicaAction;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
 import io.ridgeline.it.events.GrpcError;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.events.StoredEvents;
 import io.ridgeline.it.events.SubscriptionReader;
 import io.ridgeline.it.load.ClusterLoad;
 import io.ridgeline.it.process.Cli;
+import io.ridgeline.it.process.Command;
+import io.ridgeline.it.process.Findings;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
@@ -48,7 +52,12 @@ class OperationsIT {
 
     @BeforeAll
     static void start() {
-        cluster = LocalCluster.of(FOLDER, 3).start();
+        cluster =
+                LocalCluster.of(
+                                FOLDER,
+                                3,
+                                launcher -> launcher.with("ridgeline.limits.copy-rate", "256K"))
+                        .start();
         client = RidgelineClient.connect(cluster.addresses());
         // A replica does not know it before it has the first entries of the log.
         Awaitility.await("the newest log version").atMost(PATIENCE).until(() -> isUpgraded(1));
@@ -77,20 +86,166 @@ class OperationsIT {
 
     @Test
     void aTransferUnderLoadLetsNoWriteFail() {
+        underLoad(() -> {
+            for (int partition = 0; partition < 32; partition++) {
+                int target = follower(partition);
+                client.operations().transfer(partition, "n" + target);
+                assertThat(cluster.coordinators(target)).containsEntry(partition, target);
+            }
+        });
+    }
+
+    /// Runs commands on a healthy cluster. No write may fail, and all nodes must have all events
+    /// afterwards.
+    private static void underLoad(Runnable commands) {
         cluster.logOnFailure(() -> {
-            try (ClusterLoad load =
-                    ClusterLoad.start(cluster.addresses(), 16, Duration.ofSeconds(30))) {
+            Findings.awaitHealthy(client);
+            try (ClusterLoad load = ClusterLoad.start(cluster.addresses(), 4, PATIENCE)) {
                 load.awaitMore(100);
-                for (int partition = 0; partition < 32; partition++) {
-                    int target = follower(partition);
-                    client.operations().transfer(partition, "n" + target);
-                    assertThat(cluster.coordinators(target)).containsEntry(partition, target);
-                }
+                commands.run();
                 load.awaitMore(100);
                 load.finish();
                 assertThat(load.failures()).isEmpty();
-                load.check(StoredEvents.of(cluster.node(1).events()));
+                Findings.awaitHealthy(client);
+                for (Node node : cluster.nodes()) {
+                    // A replica serves reads a moment after its coordinator has readmitted it.
+                    Awaitility.await()
+                            .atMost(PATIENCE)
+                            .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+                            .untilAsserted(() -> load.check(StoredEvents.of(node.events())));
+                }
             }
+        });
+    }
+
+    @Test
+    void aTransferSurvivesTheLossOfTheCoordinator() {
+        underLoad(() -> {
+            int coordinator = cluster.coordinatorOf(1);
+            int target = follower(1);
+            Cli cli = cli(coordinator);
+            cli.json("partition", "transfer", "1", "--to", "n" + target, "--dry-run");
+            String started = "kind=\"Transfer\"";
+            double before =
+                    cluster.node(coordinator).metric("ridgeline_engine_events_total", started);
+            cluster.pause(target);
+            try (Command.Running transfer =
+                    cli.command("partition", "transfer", "1", "--to", "n" + target).start()) {
+                Awaitility.await()
+                        .atMost(PATIENCE)
+                        .until(() ->
+                                cluster.node(coordinator)
+                                                .metric("ridgeline_engine_events_total", started)
+                                        > before);
+                cluster.kill(coordinator);
+                cluster.resume(target);
+                transfer.await(PATIENCE);
+            }
+            cluster.restart(coordinator);
+            Findings.awaitHealthy(client);
+
+            client.operations().transfer(1, "n" + target);
+
+            assertThat(cluster.coordinators(target)).containsEntry(1, target);
+        });
+    }
+
+    @Test
+    void aDrainedReplicaStaysOutOfServiceUntilItIsReturned() {
+        underLoad(() -> {
+            int drained = cluster.coordinatorOf(2);
+            String node = "n" + drained;
+            cli(1).json("partition", "drain", "2", "--node", node, "--dry-run");
+            assertThat(client.operations().health().findings())
+                    .noneMatch(each -> each.code().equals("DRAINED"));
+
+            cli(1).json("partition", "drain", "2", "--node", node);
+
+            assertThat(cli(1).run("status").out())
+                    .contains(
+                            "degraded (drained) on " + node + ": partition 2", "partition return");
+            assertThat(
+                            cli(1).error(
+                                            1,
+                                            "partition",
+                                            "rebuild",
+                                            "2",
+                                            "--node",
+                                            "n" + (drained % 3 + 1))
+                                    .toString())
+                    .contains("COMMAND_REFUSED", "needs 2 intact copies");
+            int coordinator = cluster.coordinatorOf(2);
+            assertThat(coordinator).isNotEqualTo(drained);
+            cluster.kill(coordinator);
+            cluster.restart(coordinator);
+            Findings.await(client, "DRAINED", node);
+
+            client.operations().changeReplica(2, node, ReplicaAction.RETURN, false);
+            coordinator = cluster.coordinatorOf(2);
+            cluster.kill(coordinator);
+            cluster.restart(coordinator);
+
+            assertThat(
+                            cli(1).json("partition", "return", "2", "--node", node, "--wait")
+                                    .get("state")
+                                    .asText())
+                    .isEqualTo("synced");
+        });
+    }
+
+    @Test
+    void everythingIsReadableWhileEachNodeHasADrainedReplica() {
+        underLoad(() -> {
+            long events = StoredEvents.of(cluster.node(1).events()).size();
+            cluster.numbers()
+                    .forEach(each ->
+                            client.operations()
+                                    .changeReplica(each, "n" + each, ReplicaAction.DRAIN, false));
+
+            try (var all = client.read(Source.all()).linearizable().stream()) {
+                assertThat(all.count()).isGreaterThanOrEqualTo(events);
+            } finally {
+                cluster.numbers()
+                        .forEach(each ->
+                                client.operations()
+                                        .changeReplica(
+                                                each, "n" + each, ReplicaAction.RETURN, false));
+            }
+        });
+    }
+
+    @Test
+    void aRebuildSurvivesTheLossOfTheCoordinatorAndSyncLiftsItsRateLimit() {
+        underLoad(() -> {
+            int partition = 0;
+            // The limit would allow these 40 MB in more time than the commands below wait.
+            for (int i = 0; i < 200; i++) {
+                partition =
+                        client.append("large")
+                                .event("Filled", "1".repeat(200_000))
+                                .send()
+                                .partition();
+            }
+            String number = Integer.toString(partition);
+            int coordinator = cluster.coordinatorOf(partition);
+            int rebuilt = follower(partition);
+            Findings.awaitHealthy(client);
+
+            cli(1).json("partition", "rebuild", number, "--node", "n" + rebuilt);
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .until(() ->
+                            cluster.node(rebuilt)
+                                    .log()
+                                    .contains("deleted the data of partition " + number));
+            cluster.kill(coordinator);
+            cluster.restart(coordinator);
+            Findings.await(client, "JOINING", "n" + rebuilt);
+            Outcome synced =
+                    cli(1).command("partition", "sync", number, "--node", "n" + rebuilt)
+                            .run(PATIENCE);
+
+            assertThat(synced.out()).as("%s", synced).contains("is up to date");
         });
     }
 
@@ -228,6 +383,14 @@ class OperationsIT {
                     .contains("INVALID_REQUEST", "choose one of n1, n2, n3");
             assertThat(cli(1).error(1, "event", "skip", "0:4:0", "--reason", "r").toString())
                     .contains("HISTORY_MISMATCH", "is in history 0");
+            assertThat(cli(1).error(1, "partition", "drain", "0", "--node", "n7").toString())
+                    .contains("choose one of [n1, n2, n3]");
+            assertThat(cli(1).error(1, "partition", "recover", "0", "--dry-run").toString())
+                    .contains("COMMAND_REFUSED");
+            assertThat(
+                            cli(1).error(1, "partition", "rejoin", "0", "--node", "n2", "--dry-run")
+                                    .toString())
+                    .contains("is not fenced");
         });
     }
 

@@ -5,10 +5,12 @@ import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.LayoutPlan;
 import io.ridgeline.client.LayoutStatus;
+import io.ridgeline.client.ClusterHealth;
 import io.ridgeline.client.NodeStatus;
 import io.ridgeline.client.PartitionReport;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RecoveryPlan;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.StreamVersions;
 import io.ridgeline.client.Tag;
@@ -221,7 +223,7 @@ public final class JsonLines {
     }
 
     /// Prints the status of a node.
-    public void status(NodeStatus status) {
+    public void status(NodeStatus status, List<ClusterHealth.Finding> findings) {
         object(() -> {
             json.writeStringField("node", status.node());
             json.writeStringField("version", status.version());
@@ -246,6 +248,16 @@ public final class JsonLines {
             json.writeArrayFieldStart("warnings");
             for (String warning : status.warnings()) {
                 json.writeString(warning);
+            }
+            json.writeEndArray();
+            json.writeArrayFieldStart("findings");
+            for (ClusterHealth.Finding finding : findings) {
+                json.writeStartObject();
+                json.writeNumberField("partition", Integer.toUnsignedLong(finding.partition()));
+                text("node", finding.node());
+                json.writeStringField("code", finding.code());
+                json.writeStringField("message", finding.message());
+                json.writeEndObject();
             }
             json.writeEndArray();
         });
@@ -318,6 +330,57 @@ public final class JsonLines {
                 json.writeEndObject();
             }
             json.writeEndArray();
+        });
+    }
+
+    /// Prints the state of a replica after a command.
+    public void replica(int partition, String node, String state) {
+        object(() -> {
+            json.writeNumberField("partition", Integer.toUnsignedLong(partition));
+            json.writeStringField("node", node);
+            json.writeStringField("state", state);
+        });
+    }
+
+    /// Prints the plan or the result of a last-resort recovery.
+    public void recovery(RecoveryPlan plan, boolean recovered) {
+        object(() -> {
+            json.writeBooleanField("recovered", recovered);
+            json.writeStringField("token", plan.token());
+            json.writeArrayFieldStart("partitions");
+            for (RecoveryPlan.Step step : plan.steps()) {
+                json.writeStartObject();
+                json.writeNumberField("partition", Integer.toUnsignedLong(step.partition()));
+                json.writeStringField("node", step.node());
+                json.writeNumberField("keptEvents", step.keptEvents());
+                json.writeNumberField("lastSafeSequence", step.lastSafeSequence());
+                json.writeNumberField("knownLostEvents", step.knownLostEvents());
+                json.writeFieldName("missingNodes");
+                json.writeArray(
+                        step.missingNodes().toArray(String[]::new), 0, step.missingNodes().size());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeObjectFieldStart("obstacles");
+            for (Map.Entry<Integer, String> obstacle : plan.obstacles().entrySet()) {
+                json.writeStringField(
+                        Integer.toUnsignedString(obstacle.getKey()), obstacle.getValue());
+            }
+            json.writeEndObject();
+        });
+    }
+
+    /// Prints the plan or the result of a rejoin.
+    public void rejoin(String node, List<Integer> partitions, long events, boolean rejoined) {
+        object(() -> {
+            json.writeBooleanField("rejoined", rejoined);
+            json.writeStringField("node", node);
+            json.writeArrayFieldStart("partitions");
+            for (int partition : partitions) {
+                json.writeNumber(Integer.toUnsignedLong(partition));
+            }
+            json.writeEndArray();
+            json.writeNumberField("exportedEvents", events);
         });
     }
 

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -143,6 +144,60 @@ public final class UnaryCalls {
     /// @return fails with [Outcome#UNKNOWN] if any attempt may have taken effect
     public <Q, R> CompletableFuture<R> command(MethodDescriptor<Q, R> method, Q request) {
         return start(new Call<>(method, request, NodeSelector.coordinator(nodes), true));
+    }
+
+    /// Sends a command once to the node with a name, at whichever known address it answers.
+    public <Q, R> CompletableFuture<R> commandAt(
+            String name, MethodDescriptor<Q, R> method, Q request) {
+        return find(name)
+                .thenCompose(node -> {
+                    CompletableFuture<R> result = new CompletableFuture<>();
+                    ask(
+                            method,
+                            request,
+                            node,
+                            options.timeout().toNanos(),
+                            result::complete,
+                            failure ->
+                                    result.completeExceptionally(
+                                            locate(failure, node).toException()));
+                    return result;
+                });
+    }
+
+    private CompletableFuture<Node> find(String name) {
+        CompletableFuture<Node> found = new CompletableFuture<>();
+        List<Node> all = List.copyOf(nodes.all());
+        AtomicInteger left = new AtomicInteger(all.size());
+        Runnable onOther =
+                () -> {
+                    if (left.decrementAndGet() == 0) {
+                        found.completeExceptionally(
+                                Failure.of(
+                                                ErrorCode.UNAVAILABLE,
+                                                Outcome.NOTHING_HAPPENED,
+                                                "no node named "
+                                                        + name
+                                                        + " answers; check the name, and start the node")
+                                        .toException());
+                    }
+                };
+        for (Node node : all) {
+            ask(
+                    AdminGrpc.getGetStatusMethod(),
+                    GetStatusRequest.getDefaultInstance(),
+                    node,
+                    options.timeout().toNanos(),
+                    status -> {
+                        if (status.getNode().equals(name)) {
+                            found.complete(node);
+                        } else {
+                            onOther.run();
+                        }
+                    },
+                    failure -> onOther.run());
+        }
+        return found;
     }
 
     private static <R> CompletableFuture<R> start(Call<?, R> call) {

@@ -1,5 +1,6 @@
 package io.ridgeline.engine.coordinator;
 
+import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.engine.AdminCommand;
 import io.ridgeline.engine.CommandResult;
 import io.ridgeline.engine.EngineEvent;
@@ -8,6 +9,7 @@ import io.ridgeline.engine.SkippedEvent;
 import io.ridgeline.engine.SkippedEvents;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Configuration;
+import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
@@ -113,6 +115,16 @@ public final class ConfigurationChanges {
         }
         if (quorum.equals(latest.quorum())) {
             command.reply().accept(new CommandResult.Done());
+            return;
+        }
+        int inService = latest.counted((_, id) -> id.equals(Member.NO_STORAGE) ? -1 : 0).size();
+        if (AdaptationPolicy.margin(quorum, inService) < 0) {
+            // It could never be confirmed, and would block the return of the others.
+            command.reply()
+                    .accept(
+                            new CommandResult.Refused(
+                                    "only %d replicas are in service; return the others first"
+                                            .formatted(inService)));
             return;
         }
         append(

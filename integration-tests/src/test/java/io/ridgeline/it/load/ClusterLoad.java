@@ -28,12 +28,14 @@ public final class ClusterLoad implements AutoCloseable {
     private final List<RidgelineException> failures =
             Collections.synchronizedList(new ArrayList<>());
     private final AtomicLong count = new AtomicLong();
+    private final boolean expectsVersions;
     private volatile boolean ending;
 
     /// An acknowledged event.
-    private record Acknowledged(UUID id, int partition, long sequence, long version) {}
+    public record Acknowledged(UUID id, int partition, long sequence, long version) {}
 
-    private ClusterLoad(RidgelineClient client) {
+    private ClusterLoad(RidgelineClient client, boolean expectsVersions) {
+        this.expectsVersions = expectsVersions;
         this.client = client;
     }
 
@@ -42,9 +44,21 @@ public final class ClusterLoad implements AutoCloseable {
     /// @param servers the addresses of the nodes
     /// @param timeout the client's timeout for an append, including its retries
     public static ClusterLoad start(String servers, int writers, Duration timeout) {
+        return start(servers, writers, timeout, true);
+    }
+
+    /// Starts writers that expect no versions and ignore errors, so that they outlast the loss of
+    /// events.
+    public static ClusterLoad startTolerant(String servers, int writers, Duration timeout) {
+        return start(servers, writers, timeout, false);
+    }
+
+    private static ClusterLoad start(
+            String servers, int writers, Duration timeout, boolean expectsVersions) {
         ClusterLoad load =
                 new ClusterLoad(
-                        RidgelineClient.builder().servers(servers).timeout(timeout).build());
+                        RidgelineClient.builder().servers(servers).timeout(timeout).build(),
+                        expectsVersions);
         for (int i = 0; i < writers; i++) {
             int writer = i;
             load.threads.add(
@@ -58,13 +72,11 @@ public final class ClusterLoad implements AutoCloseable {
         for (int number = 0; !ending; number++) {
             String stream = "load-" + run + "-" + writer + "-" + number % STREAMS;
             long version = number / STREAMS;
+            Expect expected = version == 0 ? Expect.noStream() : Expect.version(version - 1);
             try {
                 AppendResult result =
                         client.append(stream)
-                                .expect(
-                                        version == 0
-                                                ? Expect.noStream()
-                                                : Expect.version(version - 1))
+                                .expect(expectsVersions ? expected : Expect.any())
                                 .event("Written", "{\"number\":" + number + "}")
                                 .send();
                 acknowledged.add(
@@ -75,8 +87,10 @@ public final class ClusterLoad implements AutoCloseable {
                                 result.lastVersion()));
                 count.incrementAndGet();
             } catch (RidgelineException e) {
-                failures.add(e);
-                return;
+                if (expectsVersions) {
+                    failures.add(e);
+                    return;
+                }
             }
         }
     }
@@ -84,6 +98,11 @@ public final class ClusterLoad implements AutoCloseable {
     /// {@return the number of acknowledged appends}
     public long acknowledged() {
         return count.get();
+    }
+
+    /// {@return the events that were acknowledged so far}
+    public List<Acknowledged> events() {
+        return List.copyOf(acknowledged);
     }
 
     /// {@return all errors that the client has reported}

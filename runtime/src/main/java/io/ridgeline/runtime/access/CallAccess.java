@@ -60,6 +60,19 @@ public final class CallAccess {
         }
     }
 
+    /// Checks that an operator may also read all streams.
+    ///
+    /// @param method the name of the method, for the error
+    /// @throws RefusedException if not
+    public void requireAllEvents(String method) {
+        if (!user.has(Permission.READ) || !user.streamPrefixes().isEmpty()) {
+            Refusal refusal =
+                    AccessRefusals.missingRole(user.name(), method, Role.ADMIN.toString());
+            onDenied.accept("user " + user.name(), refusal.message());
+            throw new RefusedException(refusal);
+        }
+    }
+
     /// Checks the streams that a transaction writes to, and those of its conditions, whose results
     /// reveal their versions.
     ///

@@ -8,6 +8,7 @@ import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.engine.PartitionView;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -247,10 +248,19 @@ final class ReadPlanner {
     }
 
     private static void requireSameHistory(Partition partition, PartitionPosition position) {
-        int history = partition.published().history();
-        if (position.getSequence() >= 0 && position.getHistory() != history) {
-            throw new RefusedException(ReadRefusals.otherHistory(partition.id(), history));
+        PartitionView state = partition.published();
+        long shared = state.lastSharedSequence(position.getHistory());
+        if (position.getSequence() <= shared || !partition.isLocal()) {
+            return;
         }
+        // A replica that has missed a recovery must not tell the caller to start again.
+        boolean mayBeOutdated =
+                !state.readable()
+                        || (position.getHistory() > state.history() && state.coordinator() == null);
+        throw new RefusedException(
+                mayBeOutdated
+                        ? ReadRefusals.unreadable(partition.id())
+                        : ReadRefusals.afterFork(partition.id(), state.history(), shared));
     }
 
     /// {@return the lowest sequence that the read must be able to see; -1 for none}

@@ -107,7 +107,9 @@ public final class ReadRefusals {
     public static Refusal unreadable(PartitionId partition) {
         return Refusal.of(
                 ErrorCode.NOT_READY,
-                "partition " + partition + " is not readable on this node yet; try again",
+                "partition "
+                        + partition
+                        + " is not readable on this node now; try again, or ask another node",
                 Map.of("partition", partition.toString()));
     }
 
@@ -167,5 +169,26 @@ public final class ReadRefusals {
                         + ", the position belongs to another: a repair has given up events; "
                         + START_AGAIN,
                 Map.of("partition", partition.toString(), "history", Integer.toString(history)));
+    }
+
+    /// {@return the error for a position of an older history that lies beyond the fork}
+    ///
+    /// @param forkSequence the last sequence that both histories share; -1 if none is known to be
+    public static Refusal afterFork(PartitionId partition, int history, long forkSequence) {
+        if (forkSequence < 0) {
+            return otherHistory(partition, history);
+        }
+        return Refusal.of(
+                ErrorCode.HISTORY_MISMATCH,
+                ("partition %s was recovered as a last resort, and the position lies after the fork at sequence %d: discard"
+                                + " everything that was derived from later events, and continue after %s:%d:%d")
+                        .formatted(partition, forkSequence, partition, history, forkSequence),
+                Map.of(
+                        "partition",
+                        partition.toString(),
+                        "history",
+                        Integer.toString(history),
+                        "fork_sequence",
+                        Long.toString(forkSequence)));
     }
 }

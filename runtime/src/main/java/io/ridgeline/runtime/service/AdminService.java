@@ -6,7 +6,11 @@ import io.quarkus.grpc.GrpcService;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.ChangeLayoutRequest;
 import io.ridgeline.api.v1.ChangeLayoutResponse;
+import io.ridgeline.api.v1.ChangeReplicaRequest;
+import io.ridgeline.api.v1.ChangeReplicaResponse;
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.ExportReplicaRequest;
+import io.ridgeline.api.v1.ExportReplicaResponse;
 import io.ridgeline.api.v1.FinishUpgradeRequest;
 import io.ridgeline.api.v1.FinishUpgradeResponse;
 import io.ridgeline.api.v1.GetLayoutRequest;
@@ -14,8 +18,14 @@ import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.Layout;
 import io.ridgeline.api.v1.MemberStatus;
+import io.ridgeline.api.v1.RecoverPartitionRequest;
+import io.ridgeline.api.v1.RecoverPartitionResponse;
+import io.ridgeline.api.v1.RejoinPartitionRequest;
+import io.ridgeline.api.v1.RejoinPartitionResponse;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SkipEventResponse;
+import io.ridgeline.api.v1.SyncReplicaRequest;
+import io.ridgeline.api.v1.SyncReplicaResponse;
 import io.ridgeline.api.v1.TransferPartitionRequest;
 import io.ridgeline.api.v1.TransferPartitionResponse;
 import io.ridgeline.api.v1.VerifyReplicaRequest;
@@ -24,6 +34,7 @@ import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.layout.LayoutService;
+import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.node.NodeVersion;
 import io.ridgeline.runtime.node.RunningNode;
@@ -97,6 +108,56 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     public void verifyReplica(
             VerifyReplicaRequest request, StreamObserver<VerifyReplicaResponse> observer) {
         verifications.start(node.running(), request, observer);
+    }
+
+    @Override
+    public void changeReplica(
+            ChangeReplicaRequest request, StreamObserver<ChangeReplicaResponse> observer) {
+        execute(
+                commands -> commands.execute(request),
+                ChangeReplicaResponse.getDefaultInstance(),
+                observer);
+    }
+
+    @Override
+    public void syncReplica(
+            SyncReplicaRequest request, StreamObserver<SyncReplicaResponse> observer) {
+        execute(
+                commands -> commands.execute(request),
+                SyncReplicaResponse.getDefaultInstance(),
+                observer);
+    }
+
+    @Override
+    public void recoverPartition(
+            RecoverPartitionRequest request, StreamObserver<RecoverPartitionResponse> observer) {
+        execute(
+                commands -> commands.execute(request),
+                RecoverPartitionResponse.getDefaultInstance(),
+                observer);
+    }
+
+    @Override
+    public void rejoinPartition(
+            RejoinPartitionRequest request, StreamObserver<RejoinPartitionResponse> observer) {
+        execute(
+                commands -> commands.execute(request),
+                RejoinPartitionResponse.getDefaultInstance(),
+                observer);
+    }
+
+    @Override
+    public void exportReplica(
+            ExportReplicaRequest request, StreamObserver<ExportReplicaResponse> observer) {
+        try {
+            CallAccess.current().requireAllEvents("ExportReplica");
+            ReplicaExport.start(
+                    commands().ownReplica(request.getPartition(), request.getNode()),
+                    request.getFromSequence(),
+                    observer);
+        } catch (RefusedException e) {
+            observer.onError(e.refusal().toException());
+        }
     }
 
     @Override

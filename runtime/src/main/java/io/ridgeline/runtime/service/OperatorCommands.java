@@ -1,7 +1,12 @@
 package io.ridgeline.runtime.service;
 
+import io.ridgeline.api.v1.ChangeReplicaRequest;
 import io.ridgeline.api.v1.FinishUpgradeRequest;
+import io.ridgeline.api.v1.LogEnd;
+import io.ridgeline.api.v1.RecoverPartitionRequest;
+import io.ridgeline.api.v1.RejoinPartitionRequest;
 import io.ridgeline.api.v1.SkipEventRequest;
+import io.ridgeline.api.v1.SyncReplicaRequest;
 import io.ridgeline.api.v1.TransferPartitionRequest;
 import io.ridgeline.engine.AdminCommand;
 import io.ridgeline.engine.CommandResult;
@@ -17,6 +22,7 @@ import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.ProtocolVersions;
+import io.ridgeline.spi.storage.LogPosition;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -94,12 +100,7 @@ final class OperatorCommands {
 
     CompletableFuture<Optional<Refusal>> execute(SkipEventRequest request) {
         Partition partition = partition(request.getPartition());
-        String reason = request.getReason();
-        int length = reason.codePointCount(0, reason.length());
-        if (length > REASON_LENGTH_MAX) {
-            throw new RefusedException(
-                    Refusal.tooLarge("reason", "fixed", "characters", length, REASON_LENGTH_MAX));
-        }
+        String reason = reason(request.getReason());
         requireLocal(partition);
         return new Execution(
                         partition,
@@ -118,7 +119,8 @@ final class OperatorCommands {
         long sequence = request.getSequence();
         if (state.role() != Role.COORDINATING) {
             return Optional.empty();
-        } else if (request.getHistory() != state.history()) {
+        } else if (request.getHistory() != state.history()
+                && sequence > state.lastSharedSequence(request.getHistory())) {
             return Optional.of(CommandRefusals.otherHistory(partition.id(), state.history()));
         }
         return sequence >= 0 && sequence <= state.lastSequence()
@@ -138,12 +140,101 @@ final class OperatorCommands {
                                 partition.id(), self, Protocol.VERSIONS.max(), replica, newest));
             }
         }
-        return new Execution(
-                        partition,
-                        Optional::empty,
-                        reply -> new AdminCommand.FinishUpgrade(partition.id(), reply),
-                        false)
-                .start();
+        return start(partition, reply -> new AdminCommand.FinishUpgrade(partition.id(), reply));
+    }
+
+    CompletableFuture<Optional<Refusal>> execute(ChangeReplicaRequest request) {
+        Partition partition = partition(request.getPartition());
+        NodeId node = node(request.getNode());
+        AdminCommand.ChangeReplica.Action action =
+                switch (request.getAction()) {
+                    case DRAIN -> AdminCommand.ChangeReplica.Action.DRAIN;
+                    case RETURN -> AdminCommand.ChangeReplica.Action.RETURN;
+                    case REBUILD -> AdminCommand.ChangeReplica.Action.REBUILD;
+                    case ACTION_UNSPECIFIED, UNRECOGNIZED ->
+                            throw new RefusedException(
+                                    Refusal.invalid("action", "must be DRAIN, RETURN or REBUILD"));
+                };
+        requireLocal(partition);
+        return start(
+                partition,
+                reply ->
+                        new AdminCommand.ChangeReplica(
+                                partition.id(), node, action, request.getDryRun(), reply));
+    }
+
+    CompletableFuture<Optional<Refusal>> execute(SyncReplicaRequest request) {
+        Partition partition = ownReplica(request.getPartition(), request.getNode());
+        return start(partition, reply -> new AdminCommand.SyncReplica(partition.id(), reply));
+    }
+
+    CompletableFuture<Optional<Refusal>> execute(RecoverPartitionRequest request) {
+        Partition partition = ownReplica(request.getPartition(), request.getNode());
+        LogPosition end = position(request.getExpectedEnd());
+        String reason = reason(request.getReason());
+        return start(
+                partition,
+                reply ->
+                        new AdminCommand.Recover(
+                                partition.id(),
+                                end,
+                                System.currentTimeMillis(),
+                                reason,
+                                request.getDryRun(),
+                                reply));
+    }
+
+    CompletableFuture<Optional<Refusal>> execute(RejoinPartitionRequest request) {
+        Partition partition = ownReplica(request.getPartition(), request.getNode());
+        LogPosition end = position(request.getExpectedEnd());
+        return start(partition, reply -> new AdminCommand.Rejoin(partition.id(), end, reply));
+    }
+
+    private CompletableFuture<Optional<Refusal>> start(
+            Partition partition, Function<Consumer<CommandResult>, AdminCommand> command) {
+        return new Execution(partition, Optional::empty, command, false).start();
+    }
+
+    /// {@return the partition of a request that only the node of one replica can execute}
+    Partition ownReplica(int number, String node) {
+        Partition partition = partition(number);
+        if (!node.equals(self.name())) {
+            throw new RefusedException(
+                    Refusal.invalid(
+                            "node",
+                            "is not this node, %s; send the request to the node that it names"
+                                    .formatted(self)));
+        } else if (!partition.isLocal()) {
+            throw new RefusedException(
+                    CommandRefusals.notReplica(partition.id(), node, partition.replicas()));
+        }
+        return partition;
+    }
+
+    private static NodeId node(String name) {
+        try {
+            return new NodeId(name);
+        } catch (IllegalArgumentException _) {
+            throw new RefusedException(Refusal.invalid("node", "is not the name of a node"));
+        }
+    }
+
+    private static LogPosition position(LogEnd end) {
+        if (end.getIndex() <= 0 || end.getEpoch() <= 0) {
+            throw new RefusedException(
+                    Refusal.invalid(
+                            "expected_end", "must be the end of the log, as GetStatus reports it"));
+        }
+        return new LogPosition(end.getIndex(), end.getEpoch());
+    }
+
+    private static String reason(String reason) {
+        int length = reason.codePointCount(0, reason.length());
+        if (length > REASON_LENGTH_MAX) {
+            throw new RefusedException(
+                    Refusal.tooLarge("reason", "fixed", "characters", length, REASON_LENGTH_MAX));
+        }
+        return reason;
     }
 
     private Partition partition(int number) {

@@ -1,0 +1,214 @@
+package io.ridgeline.client;
+
+import io.ridgeline.api.v1.Fork;
+import io.ridgeline.api.v1.GetStatusResponse;
+import io.ridgeline.api.v1.LogStatus;
+import io.ridgeline.api.v1.PartitionStatus;
+import io.ridgeline.api.v1.ReplicaProgress;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The state of all partitions, from the reports of all nodes that answer. Immutable.
+public final class ClusterHealth {
+    /// The reports about each partition, by node.
+    private final SortedMap<Integer, SortedMap<String, PartitionStatus>> reports =
+            new TreeMap<>(Integer::compareUnsigned);
+
+    /// Something that an operator should know about a partition.
+    ///
+    /// @param partition its number
+    /// @param node the node of the affected replica; empty if the whole partition is affected
+    /// @param code `UNAVAILABLE`, `FEWER_REPLICAS`, `LOWER_WRITE_QUORUM` or `RECOVERED` for a
+    ///   partition; `FENCED`, `STOPPED` or a value of [Replica#degraded] for a replica
+    /// @param message the meaning, and the next step
+    public record Finding(int partition, String node, String code, String message) {}
+
+    /// A replica as its coordinator sees it.
+    ///
+    /// @param degraded why it is no intact, up-to-date copy: `DRAINED`, `SILENT`, `STALLED`,
+    ///   `JOINING`, `DAMAGED` or `BEHIND`; empty if it is one
+    /// @param missingEntries the number of log entries that it lacks
+    /// @param entries the number of entries in the coordinator's log
+    public record Replica(String degraded, long missingEntries, long entries) {}
+
+    ClusterHealth(Collection<GetStatusResponse> statuses, Collection<Integer> partitions) {
+        partitions.forEach(partition -> reports.put(partition, new TreeMap<>()));
+        for (GetStatusResponse status : statuses) {
+            for (PartitionStatus each : status.getPartitionsList()) {
+                reports.computeIfAbsent(each.getPartition(), key -> new TreeMap<>())
+                        .put(status.getNode(), each);
+            }
+        }
+    }
+
+    /// {@return the nodes that have reported a replica of a partition, sorted}
+    ///
+    /// @param partition its number
+    public List<String> nodes(int partition) {
+        return List.copyOf(reports(partition).keySet());
+    }
+
+    /// {@return a replica; empty if no coordinator has answered, or if it knows no such replica}
+    ///
+    /// @param partition the number of its partition
+    /// @param node the name of its node
+    public Optional<Replica> replica(int partition, String node) {
+        return coordinator(partition)
+                .flatMap(report ->
+                        report.getProgressList().stream()
+                                .filter(each -> each.getNode().equals(node))
+                                .findFirst()
+                                .map(each ->
+                                        new Replica(
+                                                each.getDegraded(),
+                                                each.getMissingEntries(),
+                                                report.getLog().getEnd().getIndex())));
+    }
+
+    /// {@return all findings, sorted by partition; empty if all is well}
+    public List<Finding> findings() {
+        List<Finding> findings = new ArrayList<>();
+        for (int partition : reports.keySet()) {
+            addOfPartition(partition, findings);
+            findings.addAll(ofReplicas(partition));
+        }
+        return findings;
+    }
+
+    private void addOfPartition(int partition, List<Finding> findings) {
+        if (!isAvailable(partition)) {
+            findings.add(
+                    new Finding(
+                            partition,
+                            "",
+                            "UNAVAILABLE",
+                            "no coordinator with a quorum answers; start the missing nodes, or see 'ridgeline partition recover --help' if they are lost for good"));
+        }
+        coordinator(partition)
+                .filter(report -> !report.getQuorumReduction().isEmpty())
+                .ifPresent(report ->
+                        findings.add(
+                                new Finding(
+                                        partition,
+                                        "",
+                                        report.getQuorumReduction(),
+                                        (report.getReplicasCount() == 1
+                                                        ? "the only copy is on "
+                                                                + report.getCoordinator()
+                                                        : "writes need only %d of %d replicas"
+                                                                .formatted(
+                                                                        report.getWriteQuorum(),
+                                                                        report.getReplicasCount()))
+                                                + "; start or replace the missing nodes")));
+        for (Fork fork : forks(partition)) {
+            findings.add(
+                    new Finding(
+                            partition,
+                            "",
+                            "RECOVERED",
+                            "events after sequence %d may have been given up at %s%s"
+                                    .formatted(
+                                            fork.getLastSequence(),
+                                            Instant.ofEpochSecond(fork.getTimeMillis() / 1_000),
+                                            fork.getReason().isEmpty()
+                                                    ? ""
+                                                    : " (" + fork.getReason() + ")")));
+        }
+    }
+
+    private Collection<Finding> ofReplicas(int partition) {
+        SortedMap<String, Finding> byNode = new TreeMap<>();
+        for (ReplicaProgress each :
+                coordinator(partition).map(PartitionStatus::getProgressList).orElse(List.of())) {
+            if (!each.getDegraded().isEmpty()) {
+                byNode.put(
+                        each.getNode(),
+                        new Finding(
+                                partition,
+                                each.getNode(),
+                                each.getDegraded(),
+                                explain(each.getDegraded())));
+            }
+        }
+        // A replica that has stopped knows the reason better than its coordinator.
+        reports(partition)
+                .forEach((node, report) -> {
+                    LogStatus log = report.getLog();
+                    if (log.getFenced()) {
+                        byNode.put(
+                                node,
+                                new Finding(
+                                        partition,
+                                        node,
+                                        "FENCED",
+                                        "recovered without this replica; run 'ridgeline partition rejoin --all --node %s --export FILE'"
+                                                .formatted(node)));
+                    } else if (!log.getStopReason().isEmpty()) {
+                        byNode.put(
+                                node,
+                                new Finding(
+                                        partition,
+                                        node,
+                                        "STOPPED",
+                                        log.getStopReason()
+                                                + "; fix the cause, and restart the node"));
+                    }
+                });
+        return byNode.values();
+    }
+
+    private static String explain(String degraded) {
+        return switch (degraded) {
+            case "DRAINED" -> "out of service until 'ridgeline partition return'";
+            case "SILENT" -> "the node does not respond; start it, or run 'ridgeline node replace'";
+            case "STALLED" -> "the node responds but stores nothing; check its disk and its log";
+            case "JOINING" -> "copying the log; it counts once it has caught up";
+            case "DAMAGED" ->
+                    "damaged entries are being repaired; if that lasts, run 'ridgeline partition rebuild'";
+            case "BEHIND" -> "catching up; 'ridgeline partition sync' shows the progress";
+            default -> "see the log of the node";
+        };
+    }
+
+    SortedMap<String, PartitionStatus> reports(int partition) {
+        return reports.getOrDefault(partition, Collections.emptySortedMap());
+    }
+
+    /// {@return the partitions that accept no writes}
+    List<Integer> unavailable() {
+        return reports.keySet().stream().filter(partition -> !isAvailable(partition)).toList();
+    }
+
+    /// {@return the forks of the newest history, oldest first}
+    List<Fork> forks(int partition) {
+        return reports(partition).values().stream()
+                .max(Comparator.comparingLong(report -> report.getLog().getEnd().getEpoch()))
+                .map(PartitionStatus::getForksList)
+                .orElse(List.of());
+    }
+
+    private boolean isAvailable(int partition) {
+        Set<String> counting = Set.of("", "DAMAGED", "BEHIND");
+        return coordinator(partition)
+                .map(report ->
+                        report.getProgressList().stream()
+                                        .filter(each -> counting.contains(each.getDegraded()))
+                                        .count()
+                                >= report.getWriteQuorum())
+                .orElse(false);
+    }
+
+    private Optional<PartitionStatus> coordinator(int partition) {
+        return reports(partition).values().stream()
+                .filter(report -> report.getRole().equals("COORDINATING"))
+                .max(Comparator.comparingLong(PartitionStatus::getEpoch));
+    }
+}

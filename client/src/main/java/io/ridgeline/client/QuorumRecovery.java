@@ -1,0 +1,259 @@
+package io.ridgeline.client;
+
+import io.ridgeline.api.v1.AdminGrpc;
+import io.ridgeline.api.v1.ExportReplicaRequest;
+import io.ridgeline.api.v1.ExportReplicaResponse;
+import io.ridgeline.api.v1.Fork;
+import io.ridgeline.api.v1.LogEnd;
+import io.ridgeline.api.v1.LogStatus;
+import io.ridgeline.api.v1.PartitionStatus;
+import io.ridgeline.api.v1.RecoverPartitionRequest;
+import io.ridgeline.api.v1.RecoverPartitionResponse;
+import io.ridgeline.api.v1.RejoinPartitionRequest;
+import io.ridgeline.client.internal.UnaryCalls;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The last resort for partitions that have lost their quorum for good, and the return of the
+/// replicas that were left out. A recovery can lose acknowledged events, and cannot be undone.
+///
+/// All methods block. They act on the state of the cluster when this object was created, and the
+/// servers refuse them with [ErrorCode#COMMAND_REFUSED] if a log has changed since.
+public final class QuorumRecovery {
+    private static final int TOKEN_BYTES = 6;
+
+    /// The best log is the greatest. Among equal ones, it is that of the last coordinator, which
+    /// knows best how far they are confirmed.
+    private static final Comparator<PartitionStatus> BY_LOG =
+            Comparator.<PartitionStatus>comparingLong(report -> report.getLog().getEnd().getEpoch())
+                    .thenComparingLong(report -> report.getLog().getEnd().getIndex())
+                    .thenComparing(report -> report.getLog().getDamagedEntries() == 0)
+                    .thenComparing(report -> report.getRole().equals("COORDINATING"))
+                    .thenComparing(report -> report.getLog().getVoter());
+
+    private final RidgelineClient client;
+    private final UnaryCalls unaryCalls;
+    private final ClusterHealth health;
+
+    QuorumRecovery(RidgelineClient client, UnaryCalls unaryCalls, ClusterHealth health) {
+        this.client = client;
+        this.unaryCalls = unaryCalls;
+        this.health = health;
+    }
+
+    /// {@return the numbers of the partitions that accept no writes, sorted}
+    public List<Integer> unavailablePartitions() {
+        return health.unavailable();
+    }
+
+    /// {@return the numbers of the partitions whose replicas on a node are fenced, sorted}
+    ///
+    /// @param node the name of the node
+    public List<Integer> fencedPartitions(String node) {
+        return health.findings().stream()
+                .filter(finding -> finding.code().equals("FENCED") && finding.node().equals(node))
+                .map(ClusterHealth.Finding::partition)
+                .toList();
+    }
+
+    /// Finds out what a recovery would lose, and whether the servers would allow it. Changes
+    /// nothing.
+    ///
+    /// @param partitions their numbers
+    /// @param from the node whose logs to continue with; null for the best log of each partition
+    /// @return the plan
+    public RecoveryPlan plan(Collection<Integer> partitions, @Nullable String from) {
+        SortedMap<Integer, String> obstacles = new TreeMap<>(Integer::compareUnsigned);
+        List<RecoveryPlan.Step> steps = new ArrayList<>();
+        for (int partition :
+                partitions.stream().distinct().sorted(Integer::compareUnsigned).toList()) {
+            health.reports(partition).entrySet().stream()
+                    .filter(each ->
+                            each.getValue().getLog().getEnd().getIndex() > 0
+                                    && (from == null || each.getKey().equals(from)))
+                    .max(Map.Entry.comparingByValue(BY_LOG))
+                    .ifPresentOrElse(
+                            best -> steps.add(step(best.getKey(), best.getValue())),
+                            () ->
+                                    obstacles.put(
+                                            partition,
+                                            from == null
+                                                    ? "no node that answers has its log; check the number, and start a node that has it"
+                                                    : from
+                                                            + " does not answer or does not have its log; choose another node"));
+        }
+        obstacles.putAll(send(steps, "", true));
+        steps.removeIf(step -> obstacles.containsKey(step.partition()));
+        return new RecoveryPlan(steps, obstacles, token(steps));
+    }
+
+    private RecoveryPlan.Step step(String node, PartitionStatus chosen) {
+        SortedMap<String, PartitionStatus> reports = health.reports(chosen.getPartition());
+        long confirmed =
+                reports.values().stream()
+                        .mapToLong(report -> report.getWatermark() + 1)
+                        .max()
+                        .orElse(0);
+        long kept = chosen.getLog().getEvents();
+        return new RecoveryPlan.Step(
+                chosen.getPartition(),
+                node,
+                kept,
+                chosen.getWatermark(),
+                Math.max(0, confirmed - kept),
+                chosen.getReplicasList().stream()
+                        .filter(member -> !reports.containsKey(member))
+                        .toList());
+    }
+
+    private String token(List<RecoveryPlan.Step> steps) {
+        StringBuilder state = new StringBuilder();
+        for (RecoveryPlan.Step step : steps) {
+            LogEnd end = log(step.partition(), step.node()).getEnd();
+            state.append("%s %d@%d;".formatted(step, end.getIndex(), end.getEpoch()));
+        }
+        try {
+            byte[] hash =
+                    MessageDigest.getInstance("SHA-256")
+                            .digest(state.toString().getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(hash, 0, TOKEN_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    /// Recovers the partitions of a plan, and so accepts the loss that it states.
+    ///
+    /// @param plan a result of [#plan] of this object
+    /// @param reason an explanation, which the status shows for good; at most 500 characters
+    /// @return the reasons why steps failed, by partition; make a new plan for these
+    /// @throws IllegalArgumentException if the plan is for another state of the logs
+    public SortedMap<Integer, String> recover(RecoveryPlan plan, String reason) {
+        if (!plan.token().equals(token(plan.steps()))) {
+            throw new IllegalArgumentException(
+                    "the logs have changed since the plan; make a new one");
+        }
+        return send(plan.steps(), reason, false);
+    }
+
+    /// Sends all steps at once, since each waits for a poll.
+    private SortedMap<Integer, String> send(
+            List<RecoveryPlan.Step> steps, String reason, boolean dryRun) {
+        Map<Integer, CompletableFuture<RecoverPartitionResponse>> answers = new HashMap<>();
+        for (RecoveryPlan.Step step : steps) {
+            answers.put(
+                    step.partition(),
+                    unaryCalls.commandAt(
+                            step.node(),
+                            AdminGrpc.getRecoverPartitionMethod(),
+                            RecoverPartitionRequest.newBuilder()
+                                    .setPartition(step.partition())
+                                    .setNode(step.node())
+                                    .setExpectedEnd(log(step.partition(), step.node()).getEnd())
+                                    .setReason(reason)
+                                    .setDryRun(dryRun)
+                                    .build()));
+        }
+        SortedMap<Integer, String> failures = new TreeMap<>(Integer::compareUnsigned);
+        answers.forEach((partition, answer) -> {
+            try {
+                RidgelineClient.await(answer);
+            } catch (RidgelineException e) {
+                failures.put(partition, e.getMessage());
+            }
+        });
+        return failures;
+    }
+
+    /// Reads the events that a fenced replica has and the recovered partition lacks. Some of them
+    /// may never have been acknowledged. Needs the role `admin`.
+    ///
+    /// @param partition the number of the partition; the system partition has no such events
+    /// @param node the node of the replica
+    /// @param sink receives the events in their order
+    /// @return their number
+    public long export(int partition, String node, Consumer<RecordedEvent> sink) {
+        if (partition < 0) {
+            return 0;
+        }
+        long count = 0;
+        List<RecordedEvent> page = page(partition, node, lastSharedSequence(partition, node) + 1);
+        while (!page.isEmpty()) {
+            // The survivor may have kept an event, or its client may have repeated it.
+            List<CompletableFuture<Optional<RecordedEvent>>> copies =
+                    page.stream()
+                            .map(event -> client.getAsync(event.id(), event.partitionKey()))
+                            .toList();
+            for (int i = 0; i < page.size(); i++) {
+                if (RidgelineClient.await(copies.get(i)).isEmpty()) {
+                    sink.accept(page.get(i));
+                    count++;
+                }
+            }
+            page = page(partition, node, page.get(page.size() - 1).sequence() + 1);
+        }
+        return count;
+    }
+
+    private long lastSharedSequence(int partition, String node) {
+        int history = log(partition, node).getHistory();
+        return health.forks(partition).stream()
+                .dropWhile(fork -> fork.getOldHistory() != history)
+                .mapToLong(Fork::getLastSequence)
+                .min()
+                .orElse(-1);
+    }
+
+    private List<RecordedEvent> page(int partition, String node, long fromSequence) {
+        ExportReplicaResponse page =
+                RidgelineClient.await(
+                        unaryCalls.commandAt(
+                                node,
+                                AdminGrpc.getExportReplicaMethod(),
+                                ExportReplicaRequest.newBuilder()
+                                        .setPartition(partition)
+                                        .setNode(node)
+                                        .setFromSequence(fromSequence)
+                                        .build()));
+        return page.getEventsList().stream()
+                .map(event -> new RecordedEvent(event.toByteArray(), 0, event.size()))
+                .toList();
+    }
+
+    /// Deletes a fenced replica, so that its node copies the recovered partition. Store the result
+    /// of [#export] safely first: the replica may have the last copies of acknowledged events.
+    ///
+    /// @param partition the number of the partition
+    /// @param node the node of the replica
+    public void rejoin(int partition, String node) {
+        RidgelineClient.await(
+                unaryCalls.commandAt(
+                        node,
+                        AdminGrpc.getRejoinPartitionMethod(),
+                        RejoinPartitionRequest.newBuilder()
+                                .setPartition(partition)
+                                .setNode(node)
+                                .setExpectedEnd(log(partition, node).getEnd())
+                                .build()));
+    }
+
+    private LogStatus log(int partition, String node) {
+        return health.reports(partition)
+                .getOrDefault(node, PartitionStatus.getDefaultInstance())
+                .getLog();
+    }
+}

@@ -1,0 +1,41 @@
+package io.ridgeline.client;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The effect that a last-resort recovery would have now.
+///
+/// @param steps the partitions that can be recovered, sorted
+/// @param obstacles the reasons why others cannot, by their numbers
+/// @param token identifies the steps and the state of the logs; it changes when they do
+public record RecoveryPlan(List<Step> steps, SortedMap<Integer, String> obstacles, String token) {
+    /// Copies the collections.
+    public RecoveryPlan {
+        steps = List.copyOf(steps);
+        obstacles = Collections.unmodifiableSortedMap(new TreeMap<>(obstacles));
+    }
+
+    /// The recovery of one partition.
+    ///
+    /// @param partition its number
+    /// @param node the node whose log it continues with
+    /// @param keptEvents the number of events in that log
+    /// @param lastSafeSequence acknowledged events up to this sequence are certainly kept, and
+    ///   later ones may be lost; -1 if none is certain
+    /// @param knownLostEvents the number of later events that other replicas report as confirmed
+    /// @param missingNodes the members that do not answer, and may have further events
+    public record Step(
+            int partition,
+            String node,
+            long keptEvents,
+            long lastSafeSequence,
+            long knownLostEvents,
+            List<String> missingNodes) {
+        /// Copies the list.
+        public Step {
+            missingNodes = List.copyOf(missingNodes);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.ridgeline.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+
+/// Waits for the findings that `ridgeline status` shows.
+public final class Findings {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private Findings() {}
+
+    /// Waits until there is a finding.
+    ///
+    /// @param node empty for a finding about a whole partition
+    public static void await(RidgelineClient client, String code, String node) {
+        polling()
+                .untilAsserted(() ->
+                        assertThat(client.operations().health().findings())
+                                .anyMatch(finding ->
+                                        finding.code().equals(code)
+                                                && finding.node().equals(node)));
+    }
+
+    /// Waits until all replicas are intact and up to date. Only the marks of recoveries remain.
+    public static void awaitHealthy(RidgelineClient client) {
+        polling()
+                .untilAsserted(() ->
+                        assertThat(client.operations().health().findings())
+                                .allMatch(finding -> finding.code().equals("RECOVERED")));
+    }
+
+    private static ConditionFactory polling() {
+        return Awaitility.await()
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(200))
+                .ignoreExceptionsInstanceOf(RidgelineException.class);
+    }
+}

@@ -1,0 +1,98 @@
+package io.ridgeline.runtime.service;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.stub.StreamObserver;
+import io.ridgeline.api.v1.ExportReplicaResponse;
+import io.ridgeline.engine.CommandResult;
+import io.ridgeline.engine.PartitionStatus;
+import io.ridgeline.runtime.refusal.CommandRefusals;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.wire.ProtoOutput;
+import io.ridgeline.runtime.wire.RecordedEventWriter;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.StorageException;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a page of the events of a fenced replica.
+///
+/// Events above its watermark are included: the lost coordinator may have acknowledged them.
+final class ReplicaExport {
+    /// Small, because the client looks up all events of a page at once.
+    private static final int PAGE_BYTES = 16 << 10;
+
+    private ReplicaExport() {}
+
+    /// Answers a call on another thread, since it reads from the disk.
+    static void start(
+            Partition partition,
+            long fromSequence,
+            StreamObserver<ExportReplicaResponse> observer) {
+        CompletableFuture<?> _ =
+                partition
+                        .loop()
+                        .status()
+                        .thenApplyAsync(
+                                all -> read(partition, all.get(partition.id()), fromSequence),
+                                Thread::startVirtualThread)
+                        .whenComplete((page, failure) -> {
+                            if (failure == null) {
+                                observer.onNext(page);
+                                observer.onCompleted();
+                            } else if (failure.getCause() instanceof RefusedException refused) {
+                                observer.onError(refused.refusal().toException());
+                            } else {
+                                observer.onError(failure);
+                            }
+                        });
+    }
+
+    private static ExportReplicaResponse read(
+            Partition partition, @Nullable PartitionStatus status, long fromSequence) {
+        if (status == null || !status.fenced()) {
+            throw refused(partition, "the replica on this node is not fenced; see the status");
+        }
+        ProtoOutput out = new ProtoOutput(PAGE_BYTES);
+        try {
+            for (Entry entry :
+                    partition
+                            .reader()
+                            .transactions(
+                                    fromSequence,
+                                    Direction.FORWARD,
+                                    status.last().index(),
+                                    PAGE_BYTES)) {
+                Transaction transaction = entry.transaction();
+                Events events = transaction.events();
+                while (out.length() < PAGE_BYTES && events.next()) {
+                    if (events.sequence() >= fromSequence) {
+                        RecordedEventWriter.write(
+                                out,
+                                ExportReplicaResponse.EVENTS_FIELD_NUMBER,
+                                partition.id(),
+                                status.history(),
+                                transaction,
+                                events);
+                    }
+                }
+            }
+            return ExportReplicaResponse.parseFrom(out.toByteArray());
+        } catch (StorageException e) {
+            throw refused(
+                    partition,
+                    "event %d cannot be read (%s); export another replica, or rejoin without an export"
+                            .formatted(fromSequence, e.getMessage()));
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static RefusedException refused(Partition partition, String reason) {
+        return new RefusedException(
+                CommandRefusals.of(partition.id(), new CommandResult.Refused(reason), _ -> ""));
+    }
+}
