@@ -12,14 +12,12 @@ import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.SegmentFiles;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// A single node with damaged data still serves everything that is readable.
@@ -49,7 +47,7 @@ class DamageIT {
             }
             node.kill();
         }
-        flip();
+        assertThat(SegmentFiles.damage(data, MARK)).isEqualTo(1);
 
         Outcome wouldLose = launcher.repairStorage("--dry-run");
         assertThat(wouldLose.exit()).as("%s", wouldLose).isZero();
@@ -85,26 +83,5 @@ class DamageIT {
         Outcome repaired = launcher.repairStorage();
         assertThat(repaired.exit()).as("%s", repaired).isZero();
         assertThat(repaired.out()).as("nothing is left to be repaired").isBlank();
-    }
-
-    private void flip() throws IOException {
-        byte[] mark = MARK.getBytes(StandardCharsets.UTF_8);
-        List<Path> segments;
-        try (Stream<Path> files = Files.walk(data)) {
-            segments =
-                    files.filter(file -> String.valueOf(file.getFileName()).startsWith("segment-"))
-                            .toList();
-        }
-        int flipped = 0;
-        for (Path segment : segments) {
-            byte[] bytes = Files.readAllBytes(segment);
-            int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(MARK);
-            if (at >= 0) {
-                bytes[at + mark.length / 2] ^= 1;
-                Files.write(segment, bytes);
-                flipped++;
-            }
-        }
-        assertThat(flipped).isEqualTo(1);
     }
 }

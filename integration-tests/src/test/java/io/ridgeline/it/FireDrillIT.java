@@ -19,6 +19,7 @@ import io.ridgeline.it.process.Findings;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.SegmentFiles;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.process.TmpfsDisk;
 import java.nio.file.Path;
@@ -80,6 +81,16 @@ class FireDrillIT {
                 load.finish();
                 ridgeline("partition", "verify", "--all");
                 check(load);
+                int stopped = nodesOf(LayoutStatus.SYSTEM_PARTITION).getFirst();
+                cluster.terminate(stopped);
+                assertThat(
+                                ridgeline(
+                                                "storage",
+                                                "verify",
+                                                "--data",
+                                                cluster.disk(stopped).resolve("data").toString())
+                                        .out())
+                        .contains("partition " + SYSTEM + " is in history");
             }
         } finally {
             disk.ifPresent(TmpfsDisk::close);
@@ -111,7 +122,7 @@ class FireDrillIT {
         int node = nodesOf(partition).getLast();
         Awaitility.await()
                 .atMost(PATIENCE)
-                .until(() -> SegmentFiles.flipBit(cluster.node(node).data(), mark) > 0);
+                .until(() -> SegmentFiles.damage(cluster.node(node).data(), mark) > 0);
 
         assertThat(ridgeline("partition", "verify", Integer.toString(partition)).out())
                 .contains("repaired");

@@ -1,5 +1,6 @@
 package io.ridgeline.simulation.scenario;
 
+import io.ridgeline.engine.PartitionStatus.Degradation;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
 import io.ridgeline.simulation.cluster.SimNode;
@@ -198,6 +199,9 @@ final class DataLossScenarios {
         b.storage().damage(driver.cluster().partitions().getFirst(), 0.5, true);
         driver.start(b);
         driver.run(1);
+        Degradation marked = driver.status(a).replicas().get(b.index()).degraded();
+        ScenarioDriver.require(
+                marked == Degradation.DAMAGED, "degraded replicas are marked", "it is " + marked);
         driver.crash(c);
         driver.run(0.1);
         driver.start(c);

@@ -53,6 +53,11 @@ final class MembershipScenarios {
                         new Scenario.Setup(3),
                         MembershipScenarios::twoRebuilds),
                 new Scenario(
+                        "N9: a rebuilt replica copies at a limited rate, unless it is told to sync",
+                        List.of(),
+                        new Scenario.Setup(3, 0, SyncMode.BLOCKING, true),
+                        MembershipScenarios::rateLimit),
+                new Scenario(
                         "N10: a new replica copies the log of a time when its node was alone",
                         List.of("SOLE_MEMBER_IS_NAMED"),
                         new Scenario.Setup(2, 0, SyncMode.BLOCKING, true),
@@ -157,6 +162,27 @@ final class MembershipScenarios {
         }
         require(driver.watermark(b) == 0, "a rebuilt replica starts empty", "it has kept its log");
         driver.appendAcknowledged(a);
+    }
+
+    /// The log has more than 200 kB, which take two seconds with the small limits.
+    private static void rateLimit(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        for (int i = 0; i < 1_000; i++) {
+            driver.appendAcknowledged(a);
+        }
+        driver.command(
+                a,
+                reply ->
+                        new AdminCommand.ChangeReplica(
+                                PARTITION, b.id(), Action.REBUILD, false, reply));
+        driver.run(1);
+        require(
+                driver.watermark(b) < 500,
+                "copying is limited",
+                "it has reached " + driver.watermark(b));
+        driver.command(b, reply -> new AdminCommand.SyncReplica(PARTITION, reply));
+        driver.await("readmission", 0.5, () -> driver.isVoter(b));
     }
 
     /// The partition moves from A to B and back. A is cut off when its new log ends in the time of

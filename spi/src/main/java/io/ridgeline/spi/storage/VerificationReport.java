@@ -1,5 +1,6 @@
 package io.ridgeline.spi.storage;
 
+import io.ridgeline.spi.PartitionId;
 import java.util.List;
 
 /// The result of an offline verification.
@@ -9,7 +10,7 @@ import java.util.List;
 /// @param entries the number of verified entries
 /// @param events the number of events in these entries
 /// @param bytes the number of bytes read
-/// @param notes observations that are normal after a crash, such as a torn last write
+/// @param notes observations that need no repair, such as a torn last write after a crash
 /// @param problems descriptions of damage; empty if the data is intact
 public record VerificationReport(
         int buckets,
@@ -22,5 +23,11 @@ public record VerificationReport(
     public VerificationReport {
         notes = List.copyOf(notes);
         problems = List.copyOf(problems);
+    }
+
+    /// {@return the note for a partition whose [history][HardState#history] is above 0}
+    public static String historyNote(PartitionId partition, int history) {
+        return "partition %s is in history %d: a recovery or repair may have given up events"
+                .formatted(partition, history);
     }
 }

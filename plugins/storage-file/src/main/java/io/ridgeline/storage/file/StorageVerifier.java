@@ -100,6 +100,12 @@ final class StorageVerifier {
         partitions += log.partitions().size();
         entries += log.entries();
         events += log.events();
+        for (LogVerifier.PartitionState state : log.partitions()) {
+            if (state.hardState != null && state.hardState.history() > 0) {
+                notes.add(
+                        VerificationReport.historyNote(state.partition, state.hardState.history()));
+            }
+        }
         verifyWatermarks(folder, log);
         verifyIndex(folder, manifest, log);
     }

@@ -50,14 +50,19 @@ final class StorageVerifier {
     private VerificationReport verify() throws SQLException {
         int buckets = (int) count("SELECT count(*) FROM bucket");
         int partitions = 0;
+        List<String> notes = new ArrayList<>();
         try (Statement statement = connection.createStatement();
                 ResultSet rows =
                         statement.executeQuery(
-                                "SELECT partition, indexed FROM replica WHERE indexed >= 0"
+                                "SELECT partition, indexed, history FROM replica WHERE indexed >= 0"
                                         + " ORDER BY partition")) {
             while (rows.next()) {
                 partitions++;
-                verifyLog(new PartitionId(rows.getInt(1)), rows.getLong(2));
+                PartitionId partition = new PartitionId(rows.getInt(1));
+                verifyLog(partition, rows.getLong(2));
+                if (rows.getInt(3) > 0) {
+                    notes.add(VerificationReport.historyNote(partition, rows.getInt(3)));
+                }
             }
         }
         if (count(
@@ -66,8 +71,7 @@ final class StorageVerifier {
                 > 0) {
             add("the table entry has entries of unknown partitions");
         }
-        return new VerificationReport(
-                buckets, partitions, entries, events, bytes, List.of(), problems);
+        return new VerificationReport(buckets, partitions, entries, events, bytes, notes, problems);
     }
 
     private void add(String problem) {

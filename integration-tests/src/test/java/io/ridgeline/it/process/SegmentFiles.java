@@ -1,0 +1,43 @@
+package io.ridgeline.it.process;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Damages the log files of a node.
+public final class SegmentFiles {
+    private SegmentFiles() {}
+
+    /// Flips a bit of an ASCII text in place, so that the node may keep running.
+    ///
+    /// @return the number of segments that contained the text
+    public static int damage(Path data, String text) throws IOException {
+        int damaged = 0;
+        for (Path bucket : list(data.resolve("storage-file"), "bucket-")) {
+            for (Path segment : list(bucket, "segment-")) {
+                int at = Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf(text);
+                if (at >= 0) {
+                    try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+                        file.seek(at);
+                        file.write(text.charAt(0) ^ 1);
+                    }
+                    damaged++;
+                }
+            }
+        }
+        return damaged;
+    }
+
+    private static List<Path> list(Path folder, String prefix) throws IOException {
+        try (Stream<Path> paths = Files.list(folder)) {
+            return paths.filter(path ->
+                            String.valueOf(path.getFileName()).startsWith(prefix)
+                                    && !path.toString().endsWith(".new"))
+                    .toList();
+        }
+    }
+}
