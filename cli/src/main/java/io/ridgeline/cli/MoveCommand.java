@@ -3,7 +3,6 @@ package io.ridgeline.cli;
 import io.ridgeline.client.LayoutChange;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "move", description = "Move a replica to another node.")
@@ -27,13 +26,6 @@ final class MoveCommand extends LayoutChangeCommand {
 
     @Override
     LayoutChange change() {
-        try {
-            return LayoutChange.move(Integer.parseUnsignedInt(partition), from, to);
-        } catch (NumberFormatException e) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "PARTITION must be a number, as in 'ridgeline layout': '" + partition + "'",
-                    e);
-        }
+        return LayoutChange.move(PartitionNumbers.parse(partition, spec), from, to);
     }
 }

@@ -18,7 +18,8 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             PartitionCommand.Transfer.class,
-            MoveCommand.class, ReplicaCommand.Sync.class,
+            MoveCommand.class,
+            ReplicaCommand.Sync.class,
             ReplicaCommand.Drain.class,
             ReplicaCommand.Return.class,
             ReplicaCommand.Rebuild.class,

@@ -58,14 +58,7 @@ abstract class PartitionSubcommand implements Callable<Integer> {
 
     /// {@return the number of a partition on the command line}
     final int number(String partition) {
-        try {
-            return Integer.parseUnsignedInt(partition);
-        } catch (NumberFormatException e) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "PARTITION must be a number, as in 'ridgeline status': '" + partition + "'",
-                    e);
-        }
+        return PartitionNumbers.parse(partition, spec);
     }
 
     /// {@return the numbers of the partitions on the command line; empty for `--all`}

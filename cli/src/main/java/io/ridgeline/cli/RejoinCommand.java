@@ -67,7 +67,7 @@ final class RejoinCommand extends PartitionSubcommand {
                             .formatted(node));
         }
         List<Integer> chosen = all ? fenced : named;
-        String names = PartitionList.format(chosen);
+        String names = PartitionNumbers.format(chosen);
         if (dryRun) {
             long events = export(recovery, chosen, _ -> {});
             print(

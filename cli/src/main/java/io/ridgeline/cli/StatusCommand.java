@@ -77,7 +77,7 @@ final class StatusCommand implements Callable<Integer> {
                             : "degraded (%s) on %s".formatted(code, finding.node());
             terminal.line(
                     terminal.outStyle().warning(label + ": ")
-                            + PartitionList.format(partitions)
+                            + PartitionNumbers.format(partitions)
                             + ": "
                             + finding.message());
         });

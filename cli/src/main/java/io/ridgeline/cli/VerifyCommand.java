@@ -1,19 +1,14 @@
 package io.ridgeline.cli;
 
 import io.ridgeline.cli.json.JsonLines;
+import io.ridgeline.client.Operations;
 import io.ridgeline.client.PartitionReport;
-import io.ridgeline.client.RidgelineClient;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "verify",
@@ -23,11 +18,7 @@ import picocli.CommandLine.Spec;
             "Reads and writes continue. The exit code is 1 if a problem remains, or a replica"
                     + " could not be verified."
         })
-final class VerifyCommand implements Callable<Integer> {
-    @ParentCommand PartitionCommand partitions;
-    @Spec CommandSpec spec;
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+final class VerifyCommand extends PartitionSubcommand {
 
     @Parameters(
             paramLabel = "PARTITION",
@@ -38,27 +29,21 @@ final class VerifyCommand implements Callable<Integer> {
     @Option(names = "--all", description = "Verify all partitions.")
     boolean all;
 
-    @Option(names = "--dry-run", description = "Only report, and repair nothing.")
-    boolean dryRun;
-
     private int verified;
     private int intact;
 
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    VerifyCommand() {}
-
     @Override
-    public Integer call() {
+    int run(Operations operations) {
         if (all != partition.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "give either PARTITION or --all");
         }
-        int number = all ? 0 : number();
-        Terminal terminal = partitions.ridgeline.terminal();
-        try (RidgelineClient client = server.connect(terminal)) {
+        int number = all ? 0 : number(partition);
+        Terminal terminal = terminal();
+        try {
             if (all) {
-                client.operations().verifyAll(dryRun, report -> print(report, terminal));
+                operations.verifyAll(dryRun, report -> print(report, terminal));
             } else {
-                print(client.operations().verify(number, dryRun), terminal);
+                print(operations.verify(number, dryRun), terminal);
             }
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
@@ -68,17 +53,6 @@ final class VerifyCommand implements Callable<Integer> {
                     "%,d of %,d partitions are verified and intact".formatted(intact, verified));
         }
         return intact == verified ? 0 : 1;
-    }
-
-    private int number() {
-        try {
-            return Integer.parseUnsignedInt(partition);
-        } catch (NumberFormatException e) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "PARTITION must be a number, as in 'ridgeline status': '" + partition + "'",
-                    e);
-        }
     }
 
     private void print(PartitionReport report, Terminal terminal) {

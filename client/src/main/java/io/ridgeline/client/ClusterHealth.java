@@ -42,7 +42,11 @@ public final class ClusterHealth {
     ClusterHealth(Collection<GetStatusResponse> statuses, Collection<Integer> partitions) {
         partitions.forEach(partition -> reports.put(partition, new TreeMap<>()));
         for (GetStatusResponse status : statuses) {
-            for (PartitionStatus each : status.getPartitionsList()) {
+            List<PartitionStatus> all = new ArrayList<>(status.getPartitionsList());
+            if (status.hasSystemPartition()) {
+                all.add(status.getSystemPartition());
+            }
+            for (PartitionStatus each : all) {
                 reports.computeIfAbsent(each.getPartition(), key -> new TreeMap<>())
                         .put(status.getNode(), each);
             }

@@ -16,17 +16,14 @@ import io.ridgeline.it.load.ClusterLoad;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.SegmentFiles;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -82,22 +79,8 @@ class VerifyIT {
         }
         // A linearizable read waits until this replica has confirmed the events.
         read(node, stream);
-        List<Path> segments;
-        try (Stream<Path> paths =
-                Files.list(cluster.node(node).data().resolve("storage-file/bucket-0"))) {
-            segments = paths.filter(path -> path.toString().contains("segment-")).toList();
-        }
-        for (Path segment : segments) {
-            int at = Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf(data);
-            if (at >= 0) {
-                try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
-                    file.seek(at);
-                    file.write('!');
-                }
-                return partition;
-            }
-        }
-        throw new AssertionError("the event is in no segment");
+        assertThat(SegmentFiles.damage(cluster.node(node).data(), data)).isEqualTo(1);
+        return partition;
     }
 
     private static void read(int node, String stream) {

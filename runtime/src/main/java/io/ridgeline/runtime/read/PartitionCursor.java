@@ -17,6 +17,10 @@ final class PartitionCursor {
     private final Partition partition;
     private final @Nullable StreamKey stream;
     private final Direction direction;
+
+    /// The history in which the position was checked.
+    private final int history;
+
     private long next;
 
     /// If this is not -1, the cursor starts at the first event of the stream after this sequence.
@@ -31,6 +35,7 @@ final class PartitionCursor {
         this.stream = stream;
         this.direction = direction;
         this.next = next;
+        this.history = partition.published().history();
     }
 
     /// {@return a forward cursor that starts after a sequence of the partition}
@@ -66,8 +71,9 @@ final class PartitionCursor {
     /// @param lastIndex the last log entry to read, inclusive
     /// @return whether there were any entries
     boolean read(long lastIndex, int bytesMax, EventSink sink) {
-        if (!partition.servesReads()) {
-            // The replica has moved away. If it is on its way back, its log ends too early.
+        if (!partition.servesReads() || partition.published().history() != history) {
+            // The replica has moved away; if it is on its way back, its log ends too early. After a
+            // recovery, the position may lie beyond the fork (F4).
             throw new RefusedException(ReadRefusals.unreadable(partition.id()));
         }
         if (direction == Direction.BACKWARD && next < 0) {

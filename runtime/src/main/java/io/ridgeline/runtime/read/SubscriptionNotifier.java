@@ -89,7 +89,9 @@ final class SubscriptionNotifier implements Partition.Listener {
         if (streamCalls.isEmpty()) {
             return;
         }
-        if (lastIndex - notifiedIndex > SCANNED_ENTRIES_MAX || !partition.servesReads()) {
+        if (lastIndex - notifiedIndex > SCANNED_ENTRIES_MAX
+                || !partition.servesReads()
+                || !partition.published().readable()) {
             wakeAllStreams();
             notifiedIndex = lastIndex;
             return;

@@ -384,8 +384,8 @@ public final class ShardLoop implements Ports {
 
     private void onPublished(Partition partition) {
         if (partition.published().role() != Role.NONE) {
-            // Before the first layout, only a replica that was deleted can be a learner.
-            if (layout != null || partition.isLearner()) {
+            // Before the first layout, only a deleted or drained replica counts as a learner.
+            if (layout != null || partition.isLearner() || !partition.published().readable()) {
                 partition.setLearner(!shard.isMember(partition.id()));
             }
             if (!partition.isLocal() && !storageFailed) {

@@ -2,10 +2,24 @@ package io.ridgeline.cli;
 
 import java.util.ArrayList;
 import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 
-/// Names several partitions briefly.
-final class PartitionList {
-    private PartitionList() {}
+/// Parses and formats the numbers of partitions, which are unsigned.
+final class PartitionNumbers {
+    private PartitionNumbers() {}
+
+    /// {@return the number of a partition on the command line}
+    static int parse(String partition, CommandSpec command) {
+        try {
+            return Integer.parseUnsignedInt(partition);
+        } catch (NumberFormatException e) {
+            throw new ParameterException(
+                    command.commandLine(),
+                    "PARTITION must be a number, as in 'ridgeline status': '" + partition + "'",
+                    e);
+        }
+    }
 
     /// {@return the numbers with ranges, such as `partitions 0-3, 7`}
     static String format(List<Integer> partitions) {
