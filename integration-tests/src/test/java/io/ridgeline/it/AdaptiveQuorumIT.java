@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /// Five replicas survive three failures, if there is time to adapt in between.
 class AdaptiveQuorumIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int PARTITIONS = 4;
 
     @Test

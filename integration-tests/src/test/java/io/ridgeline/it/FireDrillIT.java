@@ -3,6 +3,7 @@ package io.ridgeline.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.client.LayoutStatus;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.ErrorCode;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.Test;
 /// `docs/operations.md` repair them. No acknowledged event is lost, except those that `recover` has
 /// announced. `integration-tests/fire-drill` runs it, and prints the commands with their output.
 class FireDrillIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String SYSTEM = Integer.toUnsignedString(LayoutStatus.SYSTEM_PARTITION);
     private static final int SMALL_DISK = 3;
 
@@ -353,3 +354,4 @@ class FireDrillIT {
         return outcome;
     }
 }
+

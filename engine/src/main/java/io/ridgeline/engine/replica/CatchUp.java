@@ -133,7 +133,7 @@ final class CatchUp {
         // Writes may be waiting for a voter, so only the others are limited.
         if (purpose == SyncPurpose.FOLLOW && !isHurried && !log.isVoter()) {
             pausedUntil =
-                    context.chargeCopy(page.entries().stream().mapToLong(Entry::lengthBytes).sum());
+                    context.chargeCopy(page);
         }
         if (log.lastIndex() >= page.sourceLast().index()) {
             isHurried = false;

@@ -22,7 +22,7 @@ import java.util.List;
 /// Its readmission may be among them. Then it can become a candidate again.
 final class LearnerCatchUp {
     private final ReplicaLog log;
-    private final ReplicaContext context;
+    private final ReplicaHost context;
     private final FailureDetector detector;
     private final Leadership leadership;
 
@@ -32,11 +32,14 @@ final class LearnerCatchUp {
     /// Counts requests, so that each goes to another member.
     private int turn;
 
+/// Whether the last request has brought entries, so that the same member is asked again.
+private boolean isCopying;
+
     private long requestAt = Long.MAX_VALUE;
 
     LearnerCatchUp(
             ReplicaLog log,
-            ReplicaContext context,
+            ReplicaHost context,
             FailureDetector detector,
             Leadership leadership) {
         this.log = log;
@@ -66,7 +69,7 @@ final class LearnerCatchUp {
             return;
         }
         if (nowNanos >= requestAt) {
-            turn++;
+            turn += isCopying ? 0 : 1; isCopying = false;
             requestAt = nowNanos + context.timings().stepNanos();
             request(log.last());
         }
@@ -119,7 +122,7 @@ final class LearnerCatchUp {
                         new EngineEvent.CatchUpStarted(
                                 context.partition(), sender.node(), page.previous().index() + 1));
                 log.takeWatermark(page.confirmed());
-                request(log.last());
+requestAt = context.chargeCopy(page); isCopying = true; context.wakeBy(requestAt);
             }
         } catch (StorageException e) {
             if (e.kind() != StorageException.Kind.FULL) {

@@ -1,5 +1,6 @@
 package io.ridgeline.engine.replica;
 
+import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.ByteBudget;
 import io.ridgeline.engine.ExecuteTransaction;
 import io.ridgeline.engine.ReadIndexRequest;
@@ -15,10 +16,10 @@ public interface ReplicaHost extends ReplicaContext {
     /// on this node, an empty replica takes its place.
     void remove();
 
-    /// Counts copied bytes against the rate limit of the shard.
+    /// Counts a copied page against the rate limit of the shard.
     ///
     /// @return the time at which the replica may copy more
-    long chargeCopy(long bytes);
+    long chargeCopy(PartitionSyncResponse page);
 
     /// {@return the budget for recent entries of all coordinators of the shard}
     ByteBudget recentBytes();

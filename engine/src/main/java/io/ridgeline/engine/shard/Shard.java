@@ -1,5 +1,7 @@
 package io.ridgeline.engine.shard;
 
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.AdminCommand;
 import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.ByteBudget;
@@ -699,7 +701,7 @@ public final class Shard {
         }
 
         @Override
-        public long chargeCopy(long bytes) {
+        public long chargeCopy(PartitionSyncResponse page) { long bytes = page.entries().stream().mapToLong(Entry::lengthBytes).sum();
             copiedUntil =
                     Math.max(copiedUntil, now)
                             + bytes * 1_000_000_000 / settings.limits().copyBytesPerSecondMax();

@@ -164,11 +164,11 @@ final class MembershipScenarios {
         driver.appendAcknowledged(a);
     }
 
-    /// The log has more than 200 kB, which take two seconds with the small limits.
+    /// The log has more than 600 kB, which take six seconds with the small limits.
     private static void rateLimit(ScenarioDriver driver) {
         SimNode a = driver.startUpgraded();
         SimNode b = driver.otherThan(a);
-        for (int i = 0; i < 1_000; i++) {
+        for (int i = 0; i < 3_000; i++) {
             driver.appendAcknowledged(a);
         }
         driver.command(
@@ -177,8 +177,9 @@ final class MembershipScenarios {
                         new AdminCommand.ChangeReplica(
                                 PARTITION, b.id(), Action.REBUILD, false, reply));
         driver.run(1);
-        require(
-                driver.watermark(b) < 500,
+// Without a coordinator, it copies from the other follower.
+driver.crash(a); driver.run(3); driver.start(a); driver.awaitCoordinator();
+require(driver.watermark(b) < 2_500,
                 "copying is limited",
                 "it has reached " + driver.watermark(b));
         driver.command(b, reply -> new AdminCommand.SyncReplica(PARTITION, reply));
