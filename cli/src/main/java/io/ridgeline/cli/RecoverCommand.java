@@ -98,7 +98,7 @@ final class RecoverCommand extends PartitionSubcommand {
                             "partition",
                             "from",
                             "events kept",
-                            "known loss",
+                            "events lost",
                             "may lose events after",
                             "not answering");
             for (RecoveryPlan.Step step : plan.steps()) {
@@ -106,7 +106,7 @@ final class RecoverCommand extends PartitionSubcommand {
                         Integer.toUnsignedString(step.partition()),
                         step.node(),
                         "%,d".formatted(step.keptEvents()),
-                        "%,d".formatted(step.knownLostEvents()),
+                        "%,d or more".formatted(step.knownLostEvents()),
                         step.lastSafeSequence() < 0
                                 ? "the start"
                                 : "sequence " + step.lastSafeSequence(),

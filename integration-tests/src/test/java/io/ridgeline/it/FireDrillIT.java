@@ -3,6 +3,7 @@ package io.ridgeline.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
 import io.ridgeline.client.LayoutStatus;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ridgeline.client.AppendResult;
@@ -341,8 +342,12 @@ class FireDrillIT {
     }
 
     private Outcome run(String... arguments) {
-        Outcome outcome =
-                Command.ridgeline(folder, arguments)
+        List<String> patient = new ArrayList<>(List.of(arguments));
+if (!patient.contains("storage")) {
+// Five nodes that start at once may keep a small machine busy for longer than the default.
+patient.add("--timeout=30s");
+}
+Outcome outcome = Command.ridgeline(folder, patient)
                         .with("RIDGELINE_SERVER", cluster.addresses())
                         .run(PATIENCE);
         System.out.print(

@@ -249,8 +249,8 @@ public final class UnaryCalls {
         }
 
         private void fail(Failure reason) {
-            if (mayBeDone && reason.code() == ErrorCode.COMMAND_REFUSED) {
-                // The message is about the last attempt only.
+            if (mayBeDone && (reason.code() == ErrorCode.COMMAND_REFUSED || reason.code() == ErrorCode.NOT_COORDINATOR || reason.code() == ErrorCode.NOT_REPLICA)) {
+// The message is about another attempt.
                 result.completeExceptionally(
                         Failure.of(
                                         ErrorCode.INDETERMINATE,

@@ -291,8 +291,9 @@ public final class Replication {
     private void setLevel(Progress progress, boolean level) {
         if (progress.level != level) {
             progress.level = level;
-            context.record(
-                    new EngineEvent.DegradedChanged(context.partition(), progress.node, !level));
+            // A learner is expected to lag.
+if (log.memberships().nodes().contains(progress.node)) { context.record(
+                    new EngineEvent.DegradedChanged(context.partition(), progress.node, !level)); }
         }
     }
 
