@@ -33,6 +33,7 @@ import io.ridgeline.api.v1.AdminGrpc.AdminBlockingStub;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc.EventStoreBlockingStub;
+import io.ridgeline.api.v1.ExportReplicaRequest;
 import io.ridgeline.api.v1.FinishUpgradeRequest;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.GetRoutingRequest;
@@ -332,6 +333,10 @@ class AccessIT {
         operator.transferPartition(transfer);
         isDenied(Status.Code.NOT_FOUND, () -> operator.skipEvent(skip));
         operator.finishUpgrade(finish);
+        // An export contains events.
+        ExportReplicaRequest export = ExportReplicaRequest.newBuilder().setNode("n1").build();
+        isDenied(Status.Code.PERMISSION_DENIED, () -> operator.exportReplica(export));
+        isDenied(Status.Code.FAILED_PRECONDITION, () -> admin(admin).exportReplica(export));
     }
 
     @Test

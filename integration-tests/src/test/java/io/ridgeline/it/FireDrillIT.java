@@ -3,11 +3,10 @@ package io.ridgeline.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.ArrayList;
-import io.ridgeline.client.LayoutStatus;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.LayoutStatus;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.RecordedEvent;
@@ -26,6 +25,7 @@ import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.process.TmpfsDisk;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -343,11 +343,13 @@ class FireDrillIT {
 
     private Outcome run(String... arguments) {
         List<String> patient = new ArrayList<>(List.of(arguments));
-if (!patient.contains("storage")) {
-// Five nodes that start at once may keep a small machine busy for longer than the default.
-patient.add("--timeout=30s");
-}
-Outcome outcome = Command.ridgeline(folder, patient)
+        if (!patient.contains("storage")) {
+            // Five nodes that start at once may keep a small machine busy for longer than the
+            // default.
+            patient.add("--timeout=30s");
+        }
+        Outcome outcome =
+                Command.ridgeline(folder, patient)
                         .with("RIDGELINE_SERVER", cluster.addresses())
                         .run(PATIENCE);
         System.out.print(
@@ -359,4 +361,3 @@ Outcome outcome = Command.ridgeline(folder, patient)
         return outcome;
     }
 }
-

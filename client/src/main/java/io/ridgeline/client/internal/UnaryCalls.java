@@ -249,8 +249,11 @@ public final class UnaryCalls {
         }
 
         private void fail(Failure reason) {
-            if (mayBeDone && (reason.code() == ErrorCode.COMMAND_REFUSED || reason.code() == ErrorCode.NOT_COORDINATOR || reason.code() == ErrorCode.NOT_REPLICA)) {
-// The message is about another attempt.
+            if (mayBeDone
+                    && (reason.code() == ErrorCode.COMMAND_REFUSED
+                            || reason.code() == ErrorCode.NOT_COORDINATOR
+                            || reason.code() == ErrorCode.NOT_REPLICA)) {
+                // The message is about another attempt.
                 result.completeExceptionally(
                         Failure.of(
                                         ErrorCode.INDETERMINATE,

@@ -292,8 +292,11 @@ public final class Replication {
         if (progress.level != level) {
             progress.level = level;
             // A learner is expected to lag.
-if (log.memberships().nodes().contains(progress.node)) { context.record(
-                    new EngineEvent.DegradedChanged(context.partition(), progress.node, !level)); }
+            if (log.memberships().nodes().contains(progress.node)) {
+                context.record(
+                        new EngineEvent.DegradedChanged(
+                                context.partition(), progress.node, !level));
+            }
         }
     }
 

@@ -7,7 +7,6 @@ import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.message.SyncPurpose;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
-import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.transport.Lane;
 import java.util.List;
@@ -132,8 +131,7 @@ final class CatchUp {
         retryNanos = context.timings().resendNanos();
         // Writes may be waiting for a voter, so only the others are limited.
         if (purpose == SyncPurpose.FOLLOW && !isHurried && !log.isVoter()) {
-            pausedUntil =
-                    context.chargeCopy(page);
+            pausedUntil = context.chargeCopy(page);
         }
         if (log.lastIndex() >= page.sourceLast().index()) {
             isHurried = false;

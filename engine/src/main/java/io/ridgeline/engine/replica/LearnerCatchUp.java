@@ -2,7 +2,6 @@ package io.ridgeline.engine.replica;
 
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
-import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.log.ReplicaLog.Applied;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
@@ -32,16 +31,13 @@ final class LearnerCatchUp {
     /// Counts requests, so that each goes to another member.
     private int turn;
 
-/// Whether the last request has brought entries, so that the same member is asked again.
-private boolean isCopying;
+    /// Whether the last request has brought entries, so that the same member is asked again.
+    private boolean isCopying;
 
     private long requestAt = Long.MAX_VALUE;
 
     LearnerCatchUp(
-            ReplicaLog log,
-            ReplicaHost context,
-            FailureDetector detector,
-            Leadership leadership) {
+            ReplicaLog log, ReplicaHost context, FailureDetector detector, Leadership leadership) {
         this.log = log;
         this.context = context;
         this.detector = detector;
@@ -69,7 +65,8 @@ private boolean isCopying;
             return;
         }
         if (nowNanos >= requestAt) {
-            turn += isCopying ? 0 : 1; isCopying = false;
+            turn += isCopying ? 0 : 1;
+            isCopying = false;
             requestAt = nowNanos + context.timings().stepNanos();
             request(log.last());
         }
@@ -122,7 +119,9 @@ private boolean isCopying;
                         new EngineEvent.CatchUpStarted(
                                 context.partition(), sender.node(), page.previous().index() + 1));
                 log.takeWatermark(page.confirmed());
-requestAt = context.chargeCopy(page); isCopying = true; context.wakeBy(requestAt);
+                requestAt = context.chargeCopy(page);
+                isCopying = true;
+                context.wakeBy(requestAt);
             }
         } catch (StorageException e) {
             if (e.kind() != StorageException.Kind.FULL) {

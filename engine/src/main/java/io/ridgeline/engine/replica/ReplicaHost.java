@@ -1,11 +1,11 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.ByteBudget;
 import io.ridgeline.engine.ExecuteTransaction;
 import io.ridgeline.engine.ReadIndexRequest;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
+import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 

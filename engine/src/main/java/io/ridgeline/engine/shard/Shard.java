@@ -1,7 +1,5 @@
 package io.ridgeline.engine.shard;
 
-import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.AdminCommand;
 import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.ByteBudget;
@@ -24,6 +22,7 @@ import io.ridgeline.engine.message.NodeMessage;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.PartitionMessage;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
+import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.peer.PeerListener;
 import io.ridgeline.engine.peer.PeerSet;
 import io.ridgeline.engine.replica.PartitionReplica;
@@ -33,6 +32,7 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.storage.Condition;
+import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
@@ -701,7 +701,8 @@ public final class Shard {
         }
 
         @Override
-        public long chargeCopy(PartitionSyncResponse page) { long bytes = page.entries().stream().mapToLong(Entry::lengthBytes).sum();
+        public long chargeCopy(PartitionSyncResponse page) {
+            long bytes = page.entries().stream().mapToLong(Entry::lengthBytes).sum();
             copiedUntil =
                     Math.max(copiedUntil, now)
                             + bytes * 1_000_000_000 / settings.limits().copyBytesPerSecondMax();

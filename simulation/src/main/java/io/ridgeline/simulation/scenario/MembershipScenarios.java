@@ -177,9 +177,13 @@ final class MembershipScenarios {
                         new AdminCommand.ChangeReplica(
                                 PARTITION, b.id(), Action.REBUILD, false, reply));
         driver.run(1);
-// Without a coordinator, it copies from the other follower.
-driver.crash(a); driver.run(3); driver.start(a); driver.awaitCoordinator();
-require(driver.watermark(b) < 2_500,
+        // Without a coordinator, it copies from the other follower.
+        driver.crash(a);
+        driver.run(3);
+        driver.start(a);
+        driver.awaitCoordinator();
+        require(
+                driver.watermark(b) < 2_500,
                 "copying is limited",
                 "it has reached " + driver.watermark(b));
         driver.command(b, reply -> new AdminCommand.SyncReplica(PARTITION, reply));
