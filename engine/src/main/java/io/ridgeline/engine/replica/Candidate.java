@@ -298,6 +298,12 @@ final class Candidate extends RoleState {
         if (!adoption.expects(sender, page) || page.epoch() != epoch) {
             return;
         }
+        if (page.sourceLast().epoch() >= epoch) {
+            // The promises were a quorum only of outdated members, and the source follows the
+            // winner (H3).
+            fail("another candidate has won the epoch");
+            return;
+        }
         onProgress();
         if (!page.matches()) {
             adoption.onMismatch(page);

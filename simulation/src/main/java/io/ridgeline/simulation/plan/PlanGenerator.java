@@ -84,6 +84,15 @@ public final class PlanGenerator {
         } else if (lostDisksMax > 0 && write == 0 && least >= 3 && nodes > 3) {
             faults = withMoves(random.split("moves with data loss", 0), faults);
         }
+        if (adaptation.mode() != AdaptationPolicy.Mode.OFF && (nodes > 3 || write > 2)) {
+            faults =
+                    withAbsences(
+                            random.split("absences", 0),
+                            faults,
+                            nodes,
+                            faultNanos,
+                            adaptation.afterNanos());
+        }
         return new SimPlan(
                 seed,
                 nodes,
@@ -110,12 +119,35 @@ public final class PlanGenerator {
         if (random.chance(0.6)) {
             return AdaptationPolicy.OFF;
         }
-        // As long as typical faults, so that nodes also come back just when quorums change.
+
         return new AdaptationPolicy(
                 random.chance(0.3) ? AdaptationPolicy.Mode.WRITE : AdaptationPolicy.Mode.REPLICAS,
                 2,
                 3,
                 random.logUniform(200 * MILLI, 4 * SECOND));
+    }
+
+    /// Adds nodes that stay away for about as long as quorums need to adapt, or for longer.
+    private static List<Fault> withAbsences(
+            SeededRandom random,
+            List<Fault> faults,
+            int nodes,
+            long faultNanos,
+            long adaptAfterNanos) {
+        FaultKind[] kinds = {FaultKind.POWER_LOSS, FaultKind.ISOLATE, FaultKind.MINORITY};
+        List<Fault> more = new ArrayList<>(faults);
+        for (int left = random.between(1, nodes); left > 0; left--) {
+            more.add(
+                    new Fault(
+                            kinds[random.between(0, kinds.length - 1)],
+                            random.between(SECOND, faultNanos * 2 / 3),
+                            adaptAfterNanos + random.between(0, 6 * SECOND),
+                            random.between(0, nodes - 1),
+                            random.between(0, nodes - 1),
+                            random.nextDouble()));
+        }
+        more.sort(Comparator.comparingLong(Fault::atNanos));
+        return more;
     }
 
     /// Lets partitions move in some plans that lose data. Every set of three or more replicas with

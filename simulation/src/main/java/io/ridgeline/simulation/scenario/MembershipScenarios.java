@@ -183,11 +183,11 @@ final class MembershipScenarios {
         driver.start(a);
         driver.awaitCoordinator();
         require(
-                driver.watermark(b) < 2_500,
+                driver.watermark(b) < 2_000,
                 "copying is limited",
                 "it has reached " + driver.watermark(b));
         driver.command(b, reply -> new AdminCommand.SyncReplica(PARTITION, reply));
-        driver.await("readmission", 0.5, () -> driver.isVoter(b));
+        driver.await("readmission", 1, () -> driver.isVoter(b));
     }
 
     /// The partition moves from A to B and back. A is cut off when its new log ends in the time of

@@ -103,7 +103,13 @@ final class RecoveryScenarios {
                 driver.run(random.nextDouble() / 100);
             }
             List<SimNode> lost = nodes.stream().filter(node -> node != survivor).toList();
-            lost.forEach(random.chance(0.3) ? driver::wipe : driver::losePower);
+            boolean areWiped = random.chance(0.4);
+            lost.forEach(areWiped ? driver::wipe : driver::losePower);
+            if (areWiped && lost.size() > 1 && random.chance(0.5)) {
+                // They copy what the survivor has confirmed, and are fenced like any other replica.
+                driver.heal();
+                lost.forEach(driver::start);
+            }
             driver.run(4);
             if (random.chance(0.5)) {
                 LogPosition last = driver.status(survivor).last();

@@ -16,6 +16,11 @@ final class TakeoverScenarios {
     static List<Scenario> all() {
         return List.of(
                 new Scenario(
+                        "log matching: a write follows an entry that differs",
+                        List.of("CHAIN_CHECKED"),
+                        new Scenario.Setup(3),
+                        TakeoverScenarios::writeAfterStaleEntry),
+                new Scenario(
                         "C1: two candidates ask one replica for one epoch",
                         List.of("PROMISE_ONCE"),
                         new Scenario.Setup(3),
@@ -239,5 +244,20 @@ final class TakeoverScenarios {
         SimNode next = driver.awaitCoordinator();
         AtomicReference<@Nullable ReadIndexResult> read = driver.read(next);
         driver.await("read", 10, () -> read.get() instanceof ReadIndexResult.Ready);
+    }
+
+    /// A appends X alone. B confirms its epoch start at the same index, and C takes over from B.
+    /// The first entry that A gets from C would fit after X.
+    private static void writeAfterStaleEntry(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        SimNode c = driver.otherThan(a, b);
+        driver.isolate(a);
+        driver.append(a, driver.operation("x"));
+        driver.forceTakeover(b);
+        driver.run(0.05);
+        driver.heal(a, c);
+        driver.forceTakeover(c);
+        driver.run(1);
     }
 }

@@ -18,7 +18,6 @@ class MutantsSimulation {
             strings = {
                 "ACK_AFTER_SYNC",
                 "ADOPT_BEST_LOG",
-                "CHAIN_CHECKED",
                 "CONDITIONS_CHECKED",
                 "CONFIRM_BY_EPOCH",
                 "CONFIRM_MATCHED_ONLY",
