@@ -194,9 +194,14 @@ public final class ClusterHealth {
     /// {@return the forks of the newest history, oldest first}
     List<Fork> forks(int partition) {
         return reports(partition).values().stream()
-                .max(Comparator.comparingLong(report -> report.getLog().getEnd().getEpoch()))
+                .max(Comparator.comparingInt(ClusterHealth::forkedHistory))
                 .map(PartitionStatus::getForksList)
                 .orElse(List.of());
+    }
+
+    /// {@return the history of the last fork that a log contains; 0 if there is none}
+    static int forkedHistory(PartitionStatus report) {
+        return report.getForksList().stream().mapToInt(Fork::getNewHistory).max().orElse(0);
     }
 
     private boolean isAvailable(int partition) {
@@ -213,6 +218,8 @@ public final class ClusterHealth {
     private Optional<PartitionStatus> coordinator(int partition) {
         return reports(partition).values().stream()
                 .filter(report -> report.getRole().equals("COORDINATING"))
-                .max(Comparator.comparingLong(PartitionStatus::getEpoch));
+                .max(
+                        Comparator.comparingInt(ClusterHealth::forkedHistory)
+                                .thenComparingLong(PartitionStatus::getEpoch));
     }
 }

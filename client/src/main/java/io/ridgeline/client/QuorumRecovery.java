@@ -39,7 +39,8 @@ public final class QuorumRecovery {
     /// The best log is the greatest. Among equal ones, it is that of the last coordinator, which
     /// knows best how far they are confirmed.
     private static final Comparator<PartitionStatus> BY_LOG =
-            Comparator.<PartitionStatus>comparingLong(report -> report.getLog().getEnd().getEpoch())
+            Comparator.comparingInt(ClusterHealth::forkedHistory)
+                    .thenComparingLong(report -> report.getLog().getEnd().getEpoch())
                     .thenComparingLong(report -> report.getLog().getEnd().getIndex())
                     .thenComparing(report -> report.getLog().getDamagedEntries() == 0)
                     .thenComparing(report -> report.getRole().equals("COORDINATING"))
@@ -81,7 +82,15 @@ public final class QuorumRecovery {
         List<RecoveryPlan.Step> steps = new ArrayList<>();
         for (int partition :
                 partitions.stream().distinct().sorted(Integer::compareUnsigned).toList()) {
+            // A fenced log would give up everything since the last recovery.
+            int newest =
+                    health.reports(partition).values().stream()
+                            .filter(report -> report.getLog().getDamagedEntries() == 0)
+                            .mapToInt(ClusterHealth::forkedHistory)
+                            .max()
+                            .orElse(0);
             health.reports(partition).entrySet().stream()
+                    .filter(each -> ClusterHealth.forkedHistory(each.getValue()) >= newest)
                     .filter(each ->
                             each.getValue().getLog().getEnd().getIndex() > 0
                                     && (from == null || each.getKey().equals(from)))
@@ -94,7 +103,7 @@ public final class QuorumRecovery {
                                             from == null
                                                     ? "no node that answers has its log; check the number, and start a node that has it"
                                                     : from
-                                                            + " does not answer or does not have its log; choose another node"));
+                                                            + " does not answer, is fenced or does not have its log; choose another node"));
         }
         obstacles.putAll(send(steps, "", true));
         steps.removeIf(step -> obstacles.containsKey(step.partition()));
@@ -105,6 +114,8 @@ public final class QuorumRecovery {
         SortedMap<String, PartitionStatus> reports = health.reports(chosen.getPartition());
         long confirmed =
                 reports.values().stream()
+                        .filter(report ->
+                                report.getLog().getHistory() == chosen.getLog().getHistory())
                         .mapToLong(report -> report.getWatermark() + 1)
                         .max()
                         .orElse(0);

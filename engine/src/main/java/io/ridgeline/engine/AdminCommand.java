@@ -69,7 +69,7 @@ public sealed interface AdminCommand {
     /// Continues a partition that has lost its quorum for good, with the log on this node alone.
     ///
     /// @param expectedLast the end of this log, as the operator has seen it
-    /// @param timeMillis the time for the record, in milliseconds since 1970
+    /// @param timeMillis the current time, in milliseconds since 1970
     /// @param dryRun whether to check the command without executing it
     record Recover(
             PartitionId partition,

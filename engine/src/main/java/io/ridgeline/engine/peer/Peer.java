@@ -142,7 +142,8 @@ final class Peer {
         // digest withdraws.
         unacknowledged.replaceAll((replica, heartbeats) -> new HeartbeatWindow());
         for (PartitionReplica replica : replicas) {
-            if (replica.digest().phase() != Phase.NONE) {
+            // The peer may have missed a recovery, or forgotten that it is fenced.
+            if (replica.digest().phase() != Phase.NONE || replica.digest().history() > 0) {
                 unacknowledged.put(replica, new HeartbeatWindow());
             }
         }

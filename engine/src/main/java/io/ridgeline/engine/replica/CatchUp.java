@@ -40,6 +40,10 @@ final class CatchUp {
 
     private boolean isHurried;
 
+    /// The end of the source's log when the copy began; 0 before that. Later entries are not
+    /// limited, or a busy partition would never be caught up with.
+    private long backlogEnd;
+
     CatchUp(ReplicaLog log, ReplicaHost context, SyncPurpose purpose) {
         this.log = log;
         this.context = context;
@@ -129,12 +133,19 @@ final class CatchUp {
     /// A page was applied to the log.
     void onApplied(PartitionSyncResponse page) {
         retryNanos = context.timings().resendNanos();
+        if (backlogEnd == 0) {
+            backlogEnd = page.sourceLast().index();
+        }
         // Writes may be waiting for a voter, so only the others are limited.
-        if (purpose == SyncPurpose.FOLLOW && !isHurried && !log.isVoter()) {
+        if (purpose == SyncPurpose.FOLLOW
+                && !isHurried
+                && !log.isVoter()
+                && page.previous().index() < backlogEnd) {
             pausedUntil = context.chargeCopy(page);
         }
         if (log.lastIndex() >= page.sourceLast().index()) {
             isHurried = false;
+            backlogEnd = 0;
             end();
         } else if (log.awaitsSync()) {
             // The disk sets the pace.

@@ -63,8 +63,8 @@ import org.jspecify.annotations.Nullable;
 /// Invariants: the promised epoch never falls; the watermark never falls, and entries at or below
 /// it are never dropped; each epoch has at most one coordinator.
 public final class PartitionReplica {
-    /// More than a thousand recoveries would add up to; a larger step is a bug or an attack.
-    private static final int HISTORY_STEP_MAX = 10_000_000;
+    /// More than recoveries add up to; a larger step is a bug or an attack.
+    private static final int HISTORY_STEP_MAX = 2_000_000_000;
 
     final ReplicaHost host;
     final FailureDetector detector;
@@ -386,6 +386,12 @@ public final class PartitionReplica {
         }
         if (ahead > 0 && !joinHistory(entry.history())) {
             fence(entry.history());
+            // Epochs of different histories cannot be compared, and the claim counts in any case.
+            leadership.onDigest(
+                    sender.node(), Math.max(entry.epoch(), log.promised()), entry.phase());
+            leadership.hear(entry.epoch());
+            host.publish();
+            return;
         }
         if (knowsUs || entry.phase() == Phase.NONE) {
             leadership.onDigest(sender.node(), entry.epoch(), entry.phase());

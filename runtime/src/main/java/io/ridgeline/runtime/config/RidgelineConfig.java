@@ -227,7 +227,7 @@ public interface RidgelineConfig {
         int subscriptions();
 
         /// The bytes per second that this node copies for replicas that are new or being rebuilt.
-        /// It must exceed the rate at which their partitions grow.
+        /// Events that are written during the copy do not count.
         @WithDefault("64M")
         MemorySize copyRate();
     }

@@ -20,6 +20,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.topology.Member;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -282,7 +283,12 @@ public final class LayoutService implements AutoCloseable {
                     "the upgrade is not finished; run 'ridgeline upgrade finish' first");
         }
         for (PartitionId partition : partitions) {
-            if (replicas.logVersion(partition) == 0) {
+            // After a disaster, a partition without survivors must not block the repair of the
+            // others.
+            boolean isLost =
+                    system.published().history() > 0
+                            && Collections.disjoint(layout.nodesOf(partition), running);
+            if (replicas.logVersion(partition) == 0 && !isLost) {
                 throw new RefusedException(
                         Refusal.of(
                                 ErrorCode.NOT_READY,

@@ -61,6 +61,21 @@ final class PartitionCursor {
         return stream;
     }
 
+    /// {@return the history that the position belongs to}
+    int history() {
+        return history;
+    }
+
+    /// Checks that the replica has not moved away, and that no recovery has happened: the position
+    /// may lie beyond its fork (F4).
+    ///
+    /// @throws RefusedException to make the client ask again
+    void requireValid() {
+        if (!partition.servesReads() || partition.published().history() != history) {
+            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+        }
+    }
+
     /// {@return the sequence or version of the next event}
     long next() {
         return next;
@@ -71,11 +86,7 @@ final class PartitionCursor {
     /// @param lastIndex the last log entry to read, inclusive
     /// @return whether there were any entries
     boolean read(long lastIndex, int bytesMax, EventSink sink) {
-        if (!partition.servesReads() || partition.published().history() != history) {
-            // The replica has moved away; if it is on its way back, its log ends too early. After a
-            // recovery, the position may lie beyond the fork (F4).
-            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
-        }
+        requireValid();
         if (direction == Direction.BACKWARD && next < 0) {
             return false;
         }

@@ -256,7 +256,8 @@ final class ReadPlanner {
         // A replica that has missed a recovery must not tell the caller to start again.
         boolean mayBeOutdated =
                 !state.readable()
-                        || (position.getHistory() > state.history() && state.coordinator() == null);
+                        || (position.getHistory() > state.history()
+                                && partition.replicas().size() > 1);
         throw new RefusedException(
                 mayBeOutdated
                         ? ReadRefusals.unreadable(partition.id())

@@ -91,7 +91,8 @@ final class SubscribedPartition {
     /// @throws RefusedException if the partition is not readable
     boolean mayHaveNewEvents() {
         PartitionView published = cursor.partition().published();
-        if (!published.readable() || !cursor.partition().servesReads()) {
+        cursor.requireValid();
+        if (!published.readable()) {
             throw new RefusedException(ReadRefusals.unreadable(cursor.partition().id()));
         }
         return readSequence < published.lastSequence() || !isAtEnd;
@@ -135,7 +136,7 @@ final class SubscribedPartition {
         Partition partition = cursor.partition();
         return PartitionPosition.newBuilder()
                 .setPartition(partition.id().value())
-                .setHistory(partition.published().history())
+                .setHistory(cursor.history())
                 .setSequence(readSequence)
                 .build();
     }

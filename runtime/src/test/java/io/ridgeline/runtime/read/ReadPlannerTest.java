@@ -9,6 +9,11 @@ import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
+import io.ridgeline.engine.Fork;
+import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.QuorumInUse;
+import io.ridgeline.engine.Role;
+import io.ridgeline.engine.SkippedEvents;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
@@ -16,6 +21,7 @@ import io.ridgeline.runtime.shard.QuietLoop;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.storage.LogPosition;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -90,14 +96,67 @@ class ReadPlannerTest {
     }
 
     @Test
-    void aPositionOfAnotherHistoryOrClusterIsRefused() {
-        Position otherHistory = Position.newBuilder().addPartitions(at(0, 1, 17)).build();
+    void aPositionOfAnOlderHistoryIsValidUpToTheFork() {
+        Partition partition = local(7, new Fork(0, 7, 17, 0, ""));
+
+        assertThat(sequences(partition, 0, 17)).isEqualTo(Map.of(FIRST, 17L));
+        assertRefused(ErrorCode.HISTORY_MISMATCH, () -> sequences(partition, 0, 18));
+        assertRefused(ErrorCode.HISTORY_MISMATCH, () -> sequences(partition, 3, 17));
+    }
+
+    @Test
+    void aPositionOfANewerHistoryIsLeftToAnotherReplica() {
+        assertRefused(ErrorCode.NOT_READY, () -> sequences(local(0), 7, 17));
+    }
+
+    @Test
+    void aSubscriptionDoesNotCarryItsPositionIntoAnotherHistory() {
+        Partition partition = local(0);
+        SubscribedPartition subscribed = SubscribedPartition.after(partition, null, 30);
+
+        QuietLoop.publish(partition, local(7, new Fork(0, 7, 17, 0, "")).published());
+
+        assertThat(subscribed.reportPosition()).isEqualTo(at(0, 0, 30));
+        assertRefused(ErrorCode.NOT_READY, subscribed::mayHaveNewEvents);
+    }
+
+    /// {@return a partition that this node has, too}
+    private Partition local(int history, Fork... forks) {
+        Partition partition =
+                QuietLoop.localPartition(FIRST, loop, List.of(new NodeId("a"), new NodeId("b")));
+        QuietLoop.publish(
+                partition,
+                new PartitionView(
+                        null,
+                        1,
+                        history,
+                        LogPosition.NONE,
+                        30,
+                        Role.FOLLOWING,
+                        true,
+                        SkippedEvents.NONE,
+                        List.of(forks),
+                        QuorumInUse.UNKNOWN));
+        return partition;
+    }
+
+    private static Map<PartitionId, Long> sequences(
+            Partition partition, int history, long sequence) {
+        PartitionTable table =
+                new PartitionTable(QuietLoop.CLUSTER, List.of(partition), _ -> FIRST);
+        return new ReadPlanner(() -> table, _ -> "")
+                .sequences(
+                        "after",
+                        Position.newBuilder().addPartitions(at(0, history, sequence)).build(),
+                        List.of(partition));
+    }
+
+    @Test
+    void aPositionOfAnotherClusterIsRefused() {
         Position otherCluster =
                 Position.newBuilder().setClusterId(ByteString.copyFrom(new byte[16])).build();
         Collection<Partition> all = planner.partitions(List.of());
 
-        assertRefused(
-                ErrorCode.HISTORY_MISMATCH, () -> planner.sequences("after", otherHistory, all));
         assertRefused(
                 ErrorCode.HISTORY_MISMATCH, () -> planner.sequences("after", otherCluster, all));
     }
