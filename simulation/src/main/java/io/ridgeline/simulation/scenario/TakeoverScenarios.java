@@ -1,6 +1,7 @@
 package io.ridgeline.simulation.scenario;
 
 import io.ridgeline.engine.ReadIndexResult;
+import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.cluster.SimNode;
@@ -79,9 +80,14 @@ final class TakeoverScenarios {
         driver.crash(a);
         driver.start(a);
         driver.cutBoth(b, c);
-        driver.run(0.4);
+        driver.run(0.1);
+        // C asks after A has answered B, but before A has the first entry of the epoch.
+        driver.hold(c, a, TakeoverRequest.class, 50_000_000L);
+        driver.hold(null, a, ReplicateWrite.class, 200_000_000L);
         driver.forceTakeover(b);
         driver.forceTakeover(c);
+        driver.run(0.1);
+        driver.endHolds();
         driver.run(3);
         driver.append(b, driver.operation("x"));
         driver.append(c, driver.operation("y"));
