@@ -14,7 +14,7 @@
 
   <properties>
     <!-- Longer runs: ./mvnw -pl integration-tests verify -Dit.test=KillIT -Dit.kill.rounds=500 -->
-    <it.kill.rounds>30</it.kill.rounds>
+    <it.kill.rounds>10</it.kill.rounds>
     <it.subscription.readers>100</it.subscription.readers>
     <it.connections>10000</it.connections>
     <it.restart.events>1000000</it.restart.events>
@@ -32,6 +32,7 @@
     <it.executable/>
     <!-- A checkout of the previous release, which UpgradeIT upgrades; see docs/verification.md. -->
     <it.previous/>
+    <it.excluded.tags>long</it.excluded.tags>
   </properties>
 
   <dependencies>
@@ -223,6 +224,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
+          <excludedGroups>${it.excluded.tags}</excludedGroups>
           <systemPropertyVariables>
             <ridgeline.root>${project.basedir}/..</ridgeline.root>
             <ridgeline.work>${project.build.directory}/it</ridgeline.work>
@@ -248,4 +250,20 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Tests with the tag "long" run with -Plong, or when -Dit.test names them. -->
+    <profile>
+      <id>long</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <it.excluded.tags/>
+        <it.kill.rounds>30</it.kill.rounds>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -27,9 +27,11 @@ import java.util.concurrent.Future;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The default heap is sufficient for everything that a node's cluster may request.
+@Tag("long")
 class ClusterMemoryIT {
     private static final String TRANSACTION_BYTES = "ridgeline.limits.transaction-bytes";
     private static final int LARGEST = 8 << 20;

@@ -38,11 +38,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The fire drill: five nodes under load suffer one fault after the other, and only the commands of
 /// `docs/operations.md` repair them. No acknowledged event is lost, except those that `recover` has
 /// announced. `integration-tests/fire-drill` runs it, and prints the commands with their output.
+@Tag("long")
 class FireDrillIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String SYSTEM = Integer.toUnsignedString(LayoutStatus.SYSTEM_PARTITION);

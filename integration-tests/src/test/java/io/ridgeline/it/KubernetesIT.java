@@ -25,12 +25,14 @@ import java.util.List;
 import java.util.Objects;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /// Tests the manifests in `deploy/kubernetes` without a Kubernetes cluster: runs a container for
 /// each pod, with the host names, variables, volumes and restrictions that Kubernetes would give to
 /// it. Scheduling, volume claims and the search domains of DNS are not covered.
+@Tag("long")
 class KubernetesIT {
     private static final String NETWORK = "ridgeline-it-pods";
     private static final Duration PATIENCE = Duration.ofMinutes(2);

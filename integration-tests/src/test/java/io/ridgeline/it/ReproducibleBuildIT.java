@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Builds the release a second time, in a copy of the sources, and compares the bytes. The second
 /// build omits checks and tests, which must not affect the result.
+@Tag("long")
 class ReproducibleBuildIT {
     /// About 50 small classes that Quarkus 3.33 generates in parallel, with numbers and random
     /// names that depend on the order, and the entities, to which Hibernate adds methods in random

@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs three nodes under constant load that uses all processors: writers, and a reader that
 /// replays all events repeatedly. First, random nodes are killed or stopped and restarted. Then
 /// there are no more faults, so no partition may change its coordinator and no node may grow.
 /// Longer runs, in seconds: `-Dit.stability.restarts=900 -Dit.stability.calm=900`.
+@Tag("long")
 class StabilityIT {
     private static final int WRITERS = 2;
 
