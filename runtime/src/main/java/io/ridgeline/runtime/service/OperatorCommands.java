@@ -83,6 +83,7 @@ final class OperatorCommands {
                                                 request.getNode(),
                                                 partition.replicas())));
         boolean forced = request.getForce();
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         if (forced && !target.equals(self)) {
             throw new RefusedException(
                     CommandRefusals.notTarget(partition.id(), target, addresses));
@@ -95,7 +96,26 @@ final class OperatorCommands {
                                 new AdminCommand.TransferCoordinator(
                                         partition.id(), target, forced, reply),
                         forced)
-                .start();
+                .start()
+                .thenCompose(refusal ->
+                        refusal.isPresent()
+                                ? CompletableFuture.completedFuture(refusal)
+                                : awaitCoordinator(partition, target, deadlineNanos));
+    }
+
+    /// The old coordinator's part ends with its promise, but the target still has to win a quorum.
+    private static CompletableFuture<Optional<Refusal>> awaitCoordinator(
+            Partition partition, NodeId target, long deadlineNanos) {
+        if (target.equals(partition.coordinator())) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        } else if (System.nanoTime() - deadlineNanos >= 0) {
+            return CompletableFuture.completedFuture(
+                    Optional.of(CommandRefusals.timedOut(partition.id())));
+        }
+        return CompletableFuture.runAsync(
+                        () -> {},
+                        CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS))
+                .thenCompose(_ -> awaitCoordinator(partition, target, deadlineNanos));
     }
 
     CompletableFuture<Optional<Refusal>> execute(SkipEventRequest request) {
