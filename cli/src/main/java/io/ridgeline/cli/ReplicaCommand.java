@@ -65,15 +65,23 @@ abstract class ReplicaCommand extends PartitionSubcommand {
         }
     }
 
-    @Command(
-            name = "return",
-            description = "Bring a drained replica back.",
-            footer = {"", "It counts again once it has caught up."})
-    static final class Return extends ReplicaCommand {
+    /// A command after which the replica has to catch up before it counts again.
+    abstract static class Readmission extends ReplicaCommand {
         @Option(
                 names = "--wait",
                 description = "Wait until it counts again, and show the progress.")
         boolean waits;
+
+        final int finish(Operations operations, String state) {
+            return waits ? awaitCatchUp(operations) : report(state, "counts once it has caught up");
+        }
+    }
+
+    @Command(
+            name = "return",
+            description = "Bring a drained replica back.",
+            footer = {"", "It counts again once it has caught up."})
+    static final class Return extends Readmission {
 
         @Override
         int run(Operations operations) {
@@ -81,9 +89,7 @@ abstract class ReplicaCommand extends PartitionSubcommand {
             if (dryRun) {
                 return report("unchanged", "can return");
             }
-            return waits
-                    ? awaitCatchUp(operations)
-                    : report("returning", "counts once it has caught up");
+            return finish(operations, "returning");
         }
     }
 
@@ -94,11 +100,7 @@ abstract class ReplicaCommand extends PartitionSubcommand {
                 "",
                 "Its node copies at most ridgeline.limits.copy-rate. Refused if fewer than a quorum of intact copies would remain."
             })
-    static final class Rebuild extends ReplicaCommand {
-        @Option(
-                names = "--wait",
-                description = "Wait until it counts again, and show the progress.")
-        boolean waits;
+    static final class Rebuild extends Readmission {
 
         @Override
         int run(Operations operations) {
@@ -108,9 +110,7 @@ abstract class ReplicaCommand extends PartitionSubcommand {
                 return report(
                         "unchanged", "would be deleted, and copy %,d entries".formatted(entries));
             }
-            return waits
-                    ? awaitCatchUp(operations)
-                    : report("rebuilding", "counts once it has caught up");
+            return finish(operations, "rebuilding");
         }
     }
 

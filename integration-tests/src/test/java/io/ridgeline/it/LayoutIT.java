@@ -37,8 +37,6 @@ import org.junit.jupiter.api.Test;
 
 /// Adds, replaces and removes nodes under load, as `docs/operations.md` describes. No write fails,
 /// and subscribers get every event once and in order.
-///
-/// To measure the throughput with more data and warm nodes: `-Dit.layout.writes=200000`.
 class LayoutIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int PARTITIONS = 10;
@@ -62,8 +60,8 @@ class LayoutIT {
                         cluster.join(4, 5, 6);
                         Cli cli = new Cli(folder, cluster.node(4).port());
                         refusalsAndDryRunsChangeNothing(cli, operations);
-                        warmUp(operations, load);
-                        addReplaceAndRemove(cluster, operations, load);
+
+                        addReplaceAndRemove(cluster, operations);
                         moveWhileTheCoordinatorIsKilled(cluster, operations);
                         replaceTheLastFounderAfterItHasFailed(cluster, cli);
                     });
@@ -84,53 +82,16 @@ class LayoutIT {
         assertThat(operations.layout().version()).isZero();
     }
 
-    /// New processes are slow until their code is compiled, which would dominate the measurement.
-    private static void warmUp(Operations operations, ClusterLoad load) {
-        int writes = TestEnvironment.setting("it.layout.writes", 0);
-        if (writes > 0) {
-            operations.changeLayout(LayoutChange.add("n4", "n5", "n6"));
-            while (load.acknowledged() < writes) {
-                load.awaitMore(WRITES);
-            }
-            operations.changeLayout(LayoutChange.remove("n4", "n5", "n6"));
-            await(operations, layout -> layout.version() == 2 && layout.settled());
-            awaitPreferredCoordinators(operations);
-        }
-    }
-
-    private static void addReplaceAndRemove(
-            LocalCluster cluster, Operations operations, ClusterLoad load) {
-        // Watching the cluster costs throughput, so it is also watched while nothing moves.
-        Runnable steady =
-                () -> {
-                    long goal = load.acknowledged() + WRITES / 2 + load.acknowledged() / 10;
-                    watchCopies(cluster, operations, () -> {}, _ -> load.acknowledged() >= goal);
-                };
-        BiConsumer<String, LayoutChange> measured =
-                (name, change) -> {
-                    long old = operations.layout().version();
-                    Runnable moving =
-                            () ->
-                                    watchCopies(
-                                            cluster,
-                                            operations,
-                                            () -> operations.changeLayout(change),
-                                            layout -> layout.version() > old && layout.settled());
-                    double before = throughput(load, steady);
-                    double during = throughput(load, moving);
-                    System.out.printf(
-                            "LayoutIT: %s: %,.0f appends/s, %.0f %% of the %,.0f before%n",
-                            name, during, 100 * during / before, before);
-                };
-        measured.accept("add two", LayoutChange.add("n4", "n5"));
+    private static void addReplaceAndRemove(LocalCluster cluster, Operations operations) {
+        changeAndWatchCopies(cluster, operations, LayoutChange.add("n4", "n5"));
         assertThat(List.of(1, 2, 3, 4, 5)).allMatch(each -> cluster.partitionsOf(each).size() == 6);
         awaitPreferredCoordinators(operations);
 
         Set<Integer> held = cluster.partitionsOf(1);
-        measured.accept("replace one", LayoutChange.replace("n1", "n6"));
+        changeAndWatchCopies(cluster, operations, LayoutChange.replace("n1", "n6"));
         assertThat(cluster.partitionsOf(6)).isEqualTo(held);
 
-        measured.accept("remove one", LayoutChange.remove("n2"));
+        changeAndWatchCopies(cluster, operations, LayoutChange.remove("n2"));
         for (int number : List.of(1, 2)) {
             assertThat(cluster.partitionsOf(number)).isEmpty();
             assertThat(cluster.status(number).hasSystemPartition()).isFalse();
@@ -139,16 +100,14 @@ class LayoutIT {
     }
 
     /// Whenever it looks, three replicas of each partition have all events from before the change.
-    private static void watchCopies(
-            LocalCluster cluster,
-            Operations operations,
-            Runnable change,
-            Predicate<LayoutStatus> isDone) {
+    private static void changeAndWatchCopies(
+            LocalCluster cluster, Operations operations, LayoutChange change) {
         Map<Integer, Long> confirmed = new HashMap<>();
         replicas(cluster)
                 .forEach(each ->
                         confirmed.merge(each.getPartition(), each.getWatermark(), Math::min));
-        change.run();
+        long old = operations.layout().version();
+        operations.changeLayout(change);
         await(
                 operations,
                 layout -> {
@@ -162,7 +121,7 @@ class LayoutIT {
                                             each.getPartition() == partition
                                                     && each.getWatermark() >= sequence)
                                     .hasSizeGreaterThanOrEqualTo(3));
-                    return isDone.test(layout);
+                    return layout.version() > old && layout.settled();
                 });
     }
 
@@ -338,13 +297,6 @@ class LayoutIT {
                 assertThat(cluster.logs()).doesNotContain("internal error", "lost data");
             });
         }
-    }
-
-    private static double throughput(ClusterLoad load, Runnable task) {
-        long appends = load.acknowledged();
-        long startNanos = System.nanoTime();
-        task.run();
-        return (load.acknowledged() - appends) * 1e9 / (System.nanoTime() - startNanos);
     }
 
     private static LayoutStatus awaitPreferredCoordinators(Operations operations) {

@@ -39,7 +39,7 @@ public final class MemberChanges {
         this.adaptation = adaptation;
     }
 
-    /// Takes the next step, if there is one. Cheap enough for every acknowledgement.
+    /// Proposes the next change of members, if one is due. Called for every acknowledgement.
     public void review() {
         if (!replication.isAlone()) {
             // A replica may take over while its own suspension is not confirmed yet.

@@ -40,6 +40,11 @@ public sealed interface Sync extends PartitionMessage {
             entries = List.copyOf(entries);
         }
 
+        /// {@return the size of the entries}
+        public long entryBytes() {
+            return entries.stream().mapToLong(Entry::lengthBytes).sum();
+        }
+
         /// {@return the position of the last entry; that of the previous one if the page is empty}
         public LogPosition end() {
             return entries.isEmpty() ? previous : entries.getLast().position();

@@ -31,6 +31,8 @@ final class CatchUp {
     /// The previous position in the last request.
     private LogPosition requested = LogPosition.NONE;
 
+    private long lastRequestAt;
+
     private boolean waitsForSync;
     private long retryAt = Long.MAX_VALUE;
     private long retryNanos;
@@ -104,6 +106,7 @@ final class CatchUp {
         }
         retryAt = context.now() + retryNanos;
         context.wakeBy(retryAt);
+        lastRequestAt = context.now();
         context.send(
                 from, Lane.CONTROL, new PartitionSyncRequest(log.header(), purpose, previous, 0));
     }
@@ -141,7 +144,8 @@ final class CatchUp {
                 && !isHurried
                 && !log.isVoter()
                 && page.previous().index() < backlogEnd) {
-            pausedUntil = context.chargeCopy(page);
+            pausedUntil =
+                    context.copyThrottle().charge(page.entryBytes(), lastRequestAt, context.now());
         }
         if (log.lastIndex() >= page.sourceLast().index()) {
             isHurried = false;

@@ -28,6 +28,8 @@ final class LearnerCatchUp {
     /// The previous position in the last request.
     private LogPosition requested = LogPosition.NONE;
 
+    private long lastRequestAt;
+
     /// Counts requests, so that each goes to another member.
     private int turn;
 
@@ -84,6 +86,7 @@ final class LearnerCatchUp {
             return;
         }
         requested = previous;
+        lastRequestAt = context.now();
         context.send(
                 others.get(Math.floorMod(turn, others.size())),
                 Lane.CONTROL,
@@ -119,7 +122,9 @@ final class LearnerCatchUp {
                         new EngineEvent.CatchUpStarted(
                                 context.partition(), sender.node(), page.previous().index() + 1));
                 log.takeWatermark(page.confirmed());
-                requestAt = context.chargeCopy(page);
+                requestAt =
+                        context.copyThrottle()
+                                .charge(page.entryBytes(), lastRequestAt, context.now());
                 isCopying = true;
                 context.wakeBy(requestAt);
             }

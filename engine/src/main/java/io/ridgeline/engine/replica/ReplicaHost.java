@@ -5,7 +5,6 @@ import io.ridgeline.engine.ExecuteTransaction;
 import io.ridgeline.engine.ReadIndexRequest;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
-import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 
@@ -16,10 +15,8 @@ public interface ReplicaHost extends ReplicaContext {
     /// on this node, an empty replica takes its place.
     void remove();
 
-    /// Counts a copied page against the rate limit of the shard.
-    ///
-    /// @return the time at which the replica may copy more
-    long chargeCopy(PartitionSyncResponse page);
+    /// {@return the throttle for all replicas of the shard that copy a log}
+    CopyThrottle copyThrottle();
 
     /// {@return the budget for recent entries of all coordinators of the shard}
     ByteBudget recentBytes();

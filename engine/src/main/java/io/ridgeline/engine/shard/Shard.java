@@ -22,9 +22,9 @@ import io.ridgeline.engine.message.NodeMessage;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.PartitionMessage;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
-import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.peer.PeerListener;
 import io.ridgeline.engine.peer.PeerSet;
+import io.ridgeline.engine.replica.CopyThrottle;
 import io.ridgeline.engine.replica.PartitionReplica;
 import io.ridgeline.engine.replica.ReplicaHost;
 import io.ridgeline.spi.Incarnation;
@@ -32,7 +32,6 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.storage.Condition;
-import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
@@ -72,6 +71,7 @@ public final class Shard {
     private static final long PAGES_PER_TURN_MAX = 64;
 
     private final ShardSettings settings;
+    private final CopyThrottle copyThrottle;
     private final LogBucket bucket;
     private final Ports ports;
     private final RandomGenerator random;
@@ -106,9 +106,6 @@ public final class Shard {
     /// space.
     private boolean hasPendingLogs;
 
-    /// The time at which the rate limit has made up for all bytes that were copied.
-    private long copiedUntil = Long.MIN_VALUE;
-
     private long now;
     private long syncStartedAt = -1;
     private boolean hasJustSynced;
@@ -132,6 +129,7 @@ public final class Shard {
     /// @param random used only by this shard, for jitter and nonces
     public Shard(ShardSettings settings, LogBucket bucket, Ports ports, RandomGenerator random) {
         this.settings = settings;
+        this.copyThrottle = new CopyThrottle(settings.limits().copyBytesPerSecondMax());
         this.bucket = bucket;
         this.ports = ports;
         this.random = random;
@@ -701,12 +699,8 @@ public final class Shard {
         }
 
         @Override
-        public long chargeCopy(PartitionSyncResponse page) {
-            long bytes = page.entries().stream().mapToLong(Entry::lengthBytes).sum();
-            copiedUntil =
-                    Math.max(copiedUntil, now)
-                            + bytes * 1_000_000_000 / settings.limits().copyBytesPerSecondMax();
-            return copiedUntil;
+        public CopyThrottle copyThrottle() {
+            return copyThrottle;
         }
 
         @Override

@@ -18,8 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/// An operator who removes, replaces and adds random nodes, whether or not the last change is
-/// complete.
+/// Removes, replaces and adds random nodes, whether or not the last change is complete.
 final class LayoutChurn implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int CHANGES_MIN = 3;

@@ -58,6 +58,11 @@ final class MembershipScenarios {
                         new Scenario.Setup(3, 0, SyncMode.BLOCKING, true),
                         MembershipScenarios::rateLimit),
                 new Scenario(
+                        "N9: a rebuilt replica leaves a busy source most of its time",
+                        List.of(),
+                        new Scenario.Setup(3, 0, SyncMode.BLOCKING, true),
+                        MembershipScenarios::busySource),
+                new Scenario(
                         "N10: a new replica copies the log of a time when its node was alone",
                         List.of("SOLE_MEMBER_IS_NAMED"),
                         new Scenario.Setup(2, 0, SyncMode.BLOCKING, true),
@@ -168,14 +173,7 @@ final class MembershipScenarios {
     private static void rateLimit(ScenarioDriver driver) {
         SimNode a = driver.startUpgraded();
         SimNode b = driver.otherThan(a);
-        for (int i = 0; i < 3_000; i++) {
-            driver.appendAcknowledged(a);
-        }
-        driver.command(
-                a,
-                reply ->
-                        new AdminCommand.ChangeReplica(
-                                PARTITION, b.id(), Action.REBUILD, false, reply));
+        fillAndRebuild(driver, a, b);
         driver.run(1);
         // Without a coordinator, it copies from the other follower.
         driver.crash(a);
@@ -188,6 +186,28 @@ final class MembershipScenarios {
                 "it has reached " + driver.watermark(b));
         driver.command(b, reply -> new AdminCommand.SyncReplica(PARTITION, reply));
         driver.await("readmission", 1, () -> driver.isVoter(b));
+    }
+
+    private static void fillAndRebuild(ScenarioDriver driver, SimNode coordinator, SimNode node) {
+        for (int i = 0; i < 3_000; i++) {
+            driver.appendAcknowledged(coordinator);
+        }
+        driver.command(
+                coordinator,
+                reply ->
+                        new AdminCommand.ChangeReplica(
+                                PARTITION, node.id(), Action.REBUILD, false, reply));
+    }
+
+    /// Pages take 10 ms each, which alone would let the copy end within ten seconds.
+    private static void busySource(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        fillAndRebuild(driver, a, b);
+        driver.cluster().network().slow(a.index(), b.index(), 10_000_000);
+        driver.run(15);
+        require(!driver.isVoter(b), "copying yields to other work", "it has ended");
+        driver.await("readmission", 120, () -> driver.isVoter(b));
     }
 
     /// The partition moves from A to B and back. A is cut off when its new log ends in the time of

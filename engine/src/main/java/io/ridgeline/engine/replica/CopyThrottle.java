@@ -1,0 +1,38 @@
+package io.ridgeline.engine.replica;
+
+/// Slows down the replicas of a shard that copy a log before they vote, so that writes keep most of
+/// the network, the disks and the processors.
+///
+/// A fixed rate alone would protect only machines that are faster than it. So the shard also pauses
+/// in proportion to the time that it has waited for a page, which grows with the load of both
+/// nodes.
+public final class CopyThrottle {
+    /// The shard waits for pages during a tenth of the time at most, because several shards and
+    /// nodes may copy from the same source.
+    private static final int PAUSE_PER_WAIT = 9;
+
+    /// A longer wait indicates a fault rather than load.
+    private static final long WAIT_NANOS_MAX = 100_000_000;
+
+    private final long bytesPerSecondMax;
+    private long lastPageAt = Long.MIN_VALUE;
+    private long pausedUntil = Long.MIN_VALUE;
+
+    /// @param bytesPerSecondMax the rate for all replicas together
+    public CopyThrottle(long bytesPerSecondMax) {
+        this.bytesPerSecondMax = bytesPerSecondMax;
+    }
+
+    /// Counts a page that has arrived.
+    ///
+    /// @return the time at which its replica may request the next one
+    long charge(long bytes, long requestedAt, long nowNanos) {
+        // Waits that overlap count once.
+        long waited = Math.min(nowNanos - Math.max(requestedAt, lastPageAt), WAIT_NANOS_MAX);
+        lastPageAt = nowNanos;
+        long cost =
+                Math.max(bytes * 1_000_000_000 / bytesPerSecondMax, (1 + PAUSE_PER_WAIT) * waited);
+        pausedUntil = Math.max(pausedUntil, nowNanos - waited) + cost;
+        return Math.max(pausedUntil, nowNanos);
+    }
+}

@@ -1,0 +1,32 @@
+package io.ridgeline.engine.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class CopyThrottleTest {
+    private static final long MILLI = 1_000_000;
+
+    private final CopyThrottle throttle = new CopyThrottle(1_000_000);
+
+    @Test
+    void fastPagesAreLimitedByTheRate() {
+        assertThat(throttle.charge(100_000, 0, MILLI)).isEqualTo(100 * MILLI);
+    }
+
+    @Test
+    void slowPagesTakeATenthOfTheTime() {
+        assertThat(throttle.charge(1, 0, 10 * MILLI)).isEqualTo(100 * MILLI);
+    }
+
+    @Test
+    void replicasTakeTurnsAndOverlappingWaitsCountOnce() {
+        throttle.charge(1, 0, 10 * MILLI);
+        assertThat(throttle.charge(1, 0, 15 * MILLI)).isEqualTo(150 * MILLI);
+    }
+
+    @Test
+    void aStallCausesNoLongPause() {
+        assertThat(throttle.charge(1, 0, 60_000 * MILLI)).isEqualTo(60_900 * MILLI);
+    }
+}
