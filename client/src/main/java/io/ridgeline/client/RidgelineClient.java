@@ -246,6 +246,11 @@ public final class RidgelineClient implements AutoCloseable {
         return NodeStatus.of(status);
     }
 
+    /// {@return the state of the cluster, for operators}
+    public Monitoring monitoring() {
+        return new Monitoring(unaryCalls);
+    }
+
     /// {@return the commands for operators}
     public Operations operations() {
         return operations;

@@ -10,7 +10,9 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.ridgeline.api.v1.AdminGrpc;
+import io.ridgeline.api.v1.GetNodeDetailsRequest;
 import io.ridgeline.api.v1.GetStatusRequest;
+import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
@@ -75,6 +77,28 @@ public final class UnaryCalls {
     /// Asks any node, and others if it does not answer.
     public <Q, R> CompletableFuture<R> askAny(MethodDescriptor<Q, R> method, Q request) {
         return call(method, request, NodeSelector.any(nodes, false));
+    }
+
+    /// {@return the address of each member, by name; empty if it is not known}
+    ///
+    /// The node that answers keeps the address at which it was reached, which may be a forwarded
+    /// port.
+    public CompletableFuture<Map<String, String>> memberAddresses() {
+        Call<GetNodeDetailsRequest, NodeDetails> call =
+                new Call<>(
+                        AdminGrpc.getGetNodeDetailsMethod(),
+                        GetNodeDetailsRequest.getDefaultInstance(),
+                        NodeSelector.any(nodes, false),
+                        false);
+        return start(call)
+                .thenApply(details -> {
+                    Map<String, String> addresses = new HashMap<>();
+                    addresses.put(details.getNode(), call.answeredAt);
+                    details.getPeersList()
+                            .forEach(
+                                    peer -> addresses.put(peer.getNode(), peer.getClientAddress()));
+                    return addresses;
+                });
     }
 
     /// Asks all known nodes once, at the same time.
@@ -217,6 +241,9 @@ public final class UnaryCalls {
         /// Whether an attempt may have taken effect.
         private boolean mayBeDone;
 
+        /// The address of the node that has answered.
+        private String answeredAt = "";
+
         Call(MethodDescriptor<Q, R> method, Q request, NodeSelector candidates, boolean isCommand) {
             this.method = method;
             this.request = request;
@@ -242,6 +269,7 @@ public final class UnaryCalls {
                         nodes.all().size() > 1 ? share(left) : left,
                         answer -> {
                             node.answered();
+                            answeredAt = node.address;
                             result.complete(answer);
                         },
                         failure -> onFailure(node, attempt, locate(failure, node), last));
