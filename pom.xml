@@ -65,6 +65,7 @@
     <argLine/>
     <test.jvm>-XX:+EnableDynamicAgentLoading --add-opens=java.base/java.lang.invoke=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
 
+    <opentelemetry-proto.version>1.5.0-alpha</opentelemetry-proto.version>
     <quarkus.version>3.33.2</quarkus.version>
     <!-- The same versions as those of the libraries in the Quarkus BOM. -->
     <protoc.version>4.33.2</protoc.version>

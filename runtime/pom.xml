@@ -60,6 +60,10 @@
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-logging-json</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.quarkus</groupId>
+      <artifactId>quarkus-opentelemetry</artifactId>
+    </dependency>
     <!-- The library without the extension, which would authenticate each call itself; see decision 21. -->
     <dependency>
       <groupId>io.smallrye</groupId>

@@ -2,6 +2,7 @@ package io.ridgeline.cli;
 
 import io.ridgeline.client.ClusterHealth;
 import io.ridgeline.client.Operations;
+import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -14,9 +15,10 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "partition",
-        description = "Move, verify, repair or recover a partition.",
+        description = "List, move, verify, repair or recover a partition.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
+            PartitionListCommand.class,
             PartitionCommand.Transfer.class,
             MoveCommand.class,
             ReplicaCommand.Sync.class,
@@ -50,8 +52,18 @@ final class PartitionCommand implements Runnable {
             })
     static final class Transfer extends PartitionSubcommand {
 
-        @Parameters(paramLabel = "PARTITION", description = "The number of the partition.")
+        @Parameters(
+                paramLabel = "PARTITION",
+                arity = "0..1",
+                description = "The number of the partition.")
         String partition = "";
+
+        @Option(
+                names = "--from",
+                paramLabel = "NODE",
+                description =
+                        "Instead of PARTITION: all that this node coordinates and the other one holds.")
+        String from = "";
 
         @Option(
                 names = "--to",
@@ -69,14 +81,40 @@ final class PartitionCommand implements Runnable {
 
         @Override
         int run(Operations operations) {
-            int number = number(partition);
+            if (partition.isEmpty() == from.isEmpty()) {
+                throw new ParameterException(spec.commandLine(), "give either PARTITION or --from");
+            }
+            for (int number :
+                    from.isEmpty()
+                            ? List.of(number(partition))
+                            : coordinated(operations.health())) {
+                transfer(operations, number);
+            }
+            return 0;
+        }
+
+        private List<Integer> coordinated(ClusterHealth health) {
+            List<Integer> partitions =
+                    health.coordinatedBy(from).stream()
+                            .filter(number -> health.nodes(number).contains(node))
+                            .toList();
+            if (partitions.isEmpty()) {
+                throw refused(
+                        "%s coordinates no partition that %s holds; see 'ridgeline partition list'"
+                                .formatted(from, node));
+            }
+            return partitions;
+        }
+
+        private void transfer(Operations operations, int number) {
+            String name = Integer.toUnsignedString(number);
             if (dryRun) {
                 check(operations.health(), number);
                 print(
                         "",
-                        "%s can take over partition %s".formatted(node, partition),
+                        "%s can take over partition %s".formatted(node, name),
                         json -> json.replica(number, node, "unchanged"));
-                return 0;
+                return;
             } else if (force) {
                 operations.takeOver(number, node);
             } else {
@@ -84,9 +122,8 @@ final class PartitionCommand implements Runnable {
             }
             print(
                     "transferred",
-                    "%s coordinates partition %s".formatted(node, partition),
+                    "%s coordinates partition %s".formatted(node, name),
                     json -> json.transferred(number, node));
-            return 0;
         }
 
         private void check(ClusterHealth health, int number) {

@@ -21,7 +21,8 @@ import picocli.CommandLine.ParentCommand;
 
 @Command(
         name = "status",
-        description = "Print the state of a node, and of the cluster as it sees it.")
+        description = "Print the state of a node, and of the cluster as it sees it.",
+        footer = {"", "For latencies, disks and subscribers, see 'ridgeline health'."})
 final class StatusCommand implements Callable<Integer> {
     private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
 

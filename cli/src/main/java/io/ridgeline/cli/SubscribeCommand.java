@@ -51,6 +51,12 @@ final class SubscribeCommand implements Callable<Integer> {
     List<String> types = List.of();
 
     @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "The name under which operators see the subscription.")
+    String name = "";
+
+    @Option(
             names = "--tag",
             paramLabel = "K=V",
             converter = TagConverter.class,
@@ -78,7 +84,7 @@ final class SubscribeCommand implements Callable<Integer> {
         }
         Terminal terminal = ridgeline.terminal();
         try (RidgelineClient client = server.connect(terminal)) {
-            SubscriptionBuilder builder = client.subscribe(what);
+            SubscriptionBuilder builder = client.subscribe(what).name(name);
             if (from.equals("end")) {
                 builder.fromEnd();
             } else if (what instanceof Source.Everything) {

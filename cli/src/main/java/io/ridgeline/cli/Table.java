@@ -17,7 +17,7 @@ final class Table {
     void row(Object... cells) {
         List<String> row = new ArrayList<>();
         for (Object cell : cells) {
-            row.add(cell.toString());
+            row.add(cell.toString().isEmpty() ? "-" : cell.toString());
         }
         rows.add(row);
     }

@@ -41,6 +41,7 @@ public final class Append {
     private boolean severalStreams;
     private @Nullable String partitionKey;
     private @Nullable Duration timeout;
+    private String traceparent = "";
 
     Append(RidgelineClient client, String stream) {
         this.client = client;
@@ -101,6 +102,16 @@ public final class Append {
     /// @param limit above zero
     public Append timeout(Duration limit) {
         timeout = limit;
+        return this;
+    }
+
+    /// Makes the append a part of a trace. If the trace is sampled, nodes with tracing export a
+    /// span for each phase.
+    ///
+    /// @param header the parent span, like the header `traceparent` of W3C Trace Context; an
+    ///   invalid one is ignored
+    public Append traceparent(String header) {
+        traceparent = header;
         return this;
     }
 
@@ -215,7 +226,10 @@ public final class Append {
 
     private AppendRequest withoutEvents(Duration limit) {
         int timeoutMillis = (int) Math.min(Integer.MAX_VALUE, Math.max(1, limit.toMillis()));
-        AppendRequest.Builder request = AppendRequest.newBuilder().setTimeoutMillis(timeoutMillis);
+        AppendRequest.Builder request =
+                AppendRequest.newBuilder()
+                        .setTimeoutMillis(timeoutMillis)
+                        .setTraceparent(traceparent);
         if (partitionKey != null) {
             request.setPartitionKeyBytes(ByteString.copyFrom(Utf8.encode(partitionKey)));
         }

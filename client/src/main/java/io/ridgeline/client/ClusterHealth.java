@@ -60,6 +60,20 @@ public final class ClusterHealth {
         return List.copyOf(reports(partition).keySet());
     }
 
+    /// {@return the partitions that a node coordinates according to the reports with the highest
+    /// epoch, sorted}
+    ///
+    /// @param node its name
+    public List<Integer> coordinatedBy(String node) {
+        return reports.keySet().stream()
+                .filter(partition ->
+                        reports(partition).values().stream()
+                                .max(Comparator.comparingLong(PartitionStatus::getEpoch))
+                                .filter(report -> report.getCoordinator().equals(node))
+                                .isPresent())
+                .toList();
+    }
+
     /// {@return a replica; empty if no coordinator has answered, or if it knows no such replica}
     ///
     /// @param partition the number of its partition

@@ -12,6 +12,7 @@ import io.ridgeline.client.internal.PositionCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /// A running subscription. After a lost connection, it resumes behind the last delivered event, at
 /// the same or another server, without gaps or duplicates. It ends when it is closed, when the
@@ -20,11 +21,13 @@ public final class Subscription implements AutoCloseable {
     private final Feed feed;
     private final Cursor cursor;
     private final EventHandler handler;
+    private final Consumer<Position> onHandled;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private volatile Position position;
     private volatile boolean closing;
 
-    Subscription(Feed feed, Cursor cursor, EventHandler handler) {
+    Subscription(Feed feed, Cursor cursor, EventHandler handler, Consumer<Position> onHandled) {
+        this.onHandled = onHandled;
         this.feed = feed;
         this.cursor = cursor;
         this.handler = handler;
@@ -38,6 +41,7 @@ public final class Subscription implements AutoCloseable {
                 if (frame == null || !onFrame(frame)) {
                     break;
                 }
+                onHandled.accept(position);
             }
             feed.close();
             done.complete(null);

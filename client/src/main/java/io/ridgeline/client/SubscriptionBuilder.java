@@ -12,9 +12,12 @@ import io.ridgeline.client.internal.Feed;
 import io.ridgeline.client.internal.FeedFactory;
 import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.Utf8;
+import java.util.Objects;
 import java.util.SortedSet;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Builds a subscription. By default, it starts at the oldest event and delivers all events.
@@ -24,6 +27,7 @@ public final class SubscriptionBuilder {
     private final FeedFactory feeds;
     private final Source source;
     private final Filter.Builder filter = Filter.newBuilder();
+    private String name = "";
     private long from;
     private @Nullable Position after;
     private boolean atEnd;
@@ -66,6 +70,16 @@ public final class SubscriptionBuilder {
     public SubscriptionBuilder after(Position position) {
         after = position;
         atEnd = false;
+        return this;
+    }
+
+    /// Names the subscription for operators, metrics and alerts. A named subscription reports its
+    /// position to its nodes once a second, so that they notice a handler that hangs.
+    ///
+    /// @param subscriber the purpose, such as `billing`; at most 100 characters. It need not be
+    ///   unique
+    public SubscriptionBuilder name(String subscriber) {
+        name = Utf8.checked(subscriber);
         return this;
     }
 
@@ -136,8 +150,21 @@ public final class SubscriptionBuilder {
             next = null;
         }
         Cursor cursor = new Cursor(feeds.session(), source, next, begin, false, complete);
-        Feed feed = feeds.open(cursor, partitions -> request(cursor, partitions), true);
-        Subscription subscription = new Subscription(feed, cursor, handler);
+        AtomicReference<Position> handled = new AtomicReference<>(cursor.position());
+        Feed.Request requests =
+                new Feed.Request() {
+                    @Override
+                    public Message of(SortedSet<Integer> partitions) {
+                        return request(cursor, partitions);
+                    }
+
+                    @Override
+                    public Position handled() {
+                        return Objects.requireNonNull(handled.get());
+                    }
+                };
+        Feed feed = feeds.open(cursor, requests, true);
+        Subscription subscription = new Subscription(feed, cursor, handler, handled::set);
         try {
             executor.execute(subscription::run);
         } catch (Throwable e) {
@@ -158,8 +185,12 @@ public final class SubscriptionBuilder {
     private Message request(Cursor cursor, SortedSet<Integer> partitions) {
         SubscribeRequest.Builder request =
                 SubscribeRequest.newBuilder()
+                        .setName(name)
                         .setFilter(filter)
                         .setCheckpointEvents(checkpointEvents);
+        if (!name.isEmpty()) {
+            request.setProgressId(UUID.randomUUID().getLeastSignificantBits());
+        }
         SubscribeRequest.End end = SubscribeRequest.End.getDefaultInstance();
         Long next = cursor.next();
         Position seen = cursor.position();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.equalTo;
-import static org.hamcrest.Matchers.everyItem;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -24,9 +23,11 @@ import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,10 @@ class HealthIT {
     @Test
     void metricsAreAvailableToPrometheus() {
         node.events().append(Requests.append(Requests.event("measured", "Seen", "{}")));
+        // The last phase ends after the answer was sent.
+        Awaitility.await()
+                .until(() ->
+                        node.metric("ridgeline_append_phase_seconds_count", "phase=\"reply\"") > 0);
         management()
                 .get("/q/metrics")
                 .then()
@@ -78,10 +83,15 @@ class HealthIT {
                             failing.events()
                                     .append(Requests.append(Requests.event("lost", "Seen", "{}"))))
                     .isInstanceOf(StatusRuntimeException.class);
-            well(failing)
-                    .statusCode(503)
-                    .body("status", equalTo("DOWN"))
-                    .body("checks[0].data.values()", everyItem(containsString("storage failed")));
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() ->
+                            well(failing)
+                                    .statusCode(503)
+                                    .body("status", equalTo("DOWN"))
+                                    .body(
+                                            "checks[0].data.PARTITION_STOPPED",
+                                            containsString("storage failed")));
         }
     }
 

@@ -114,6 +114,12 @@ public final class Main {
         System.setProperty("ridgeline.port", Integer.toString(port));
         System.setProperty("ridgeline.management-port", Integer.toString(values.managementPort()));
         TlsProperties.of(values.tls()).forEach(System::setProperty);
+        values.tracing()
+                .endpoint()
+                .ifPresent(endpoint -> {
+                    System.setProperty("quarkus.otel.sdk.disabled", "false");
+                    System.setProperty("quarkus.otel.exporter.otlp.endpoint", endpoint);
+                });
         NodeApplication.setJson(line.json());
         NodeExit.install(configuration.values().stopGrace());
         Quarkus.run(

@@ -299,6 +299,15 @@ public final class JsonLines {
         }
     }
 
+    /// Prints the name of an archive, and the nodes in it.
+    public void diagnostics(String file, List<String> nodes) {
+        object(() -> {
+            json.writeStringField("file", file);
+            json.writeFieldName("nodes");
+            json.writeArray(nodes.toArray(String[]::new), 0, nodes.size());
+        });
+    }
+
     /// Prints the new coordinator of a partition.
     public void transferred(int partition, String coordinator) {
         object(() -> {

@@ -3,6 +3,7 @@ package io.ridgeline.client.internal;
 import com.google.protobuf.Message;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
+import io.ridgeline.client.Position;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,12 @@ public interface Feed extends AutoCloseable {
         ///
         /// @param partitions the partitions to request; empty for all
         Message of(SortedSet<Integer> partitions);
+
+        /// {@return the position up to which a subscriber has handled its events} Any thread may
+        /// call it.
+        default Position handled() {
+            return Position.START;
+        }
 
         /// Reacts to a refusal that retrying cannot help.
         ///

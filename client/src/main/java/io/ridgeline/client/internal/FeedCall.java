@@ -5,11 +5,14 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.client.Position;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One call of a feed. Queues the messages that arrive, and requests more only when they are taken.
@@ -23,14 +26,17 @@ final class FeedCall extends ClientCall.Listener<List<byte[]>> {
     private final ClientCall<Message, List<byte[]>> call;
     private final Consumer<FeedCall> onArrival;
     private final LinkedBlockingQueue<Object> arrived = new LinkedBlockingQueue<>();
+    private final ProgressReporter reporter;
     private int taken;
     private boolean cancelled;
 
     /// The end of a call.
     record Ended(Status status, Metadata trailers) {}
 
+    /// @param handled the position of a subscriber
     /// @param onArrival called when there is something to take
-    FeedCall(Node node, Message request, Consumer<FeedCall> onArrival) {
+    FeedCall(Node node, Message request, Supplier<Position> handled, Consumer<FeedCall> onArrival) {
+        this.reporter = new ProgressReporter(node, handled);
         this.node = node;
         this.request = request;
         this.onArrival = onArrival;
@@ -45,12 +51,16 @@ final class FeedCall extends ClientCall.Listener<List<byte[]>> {
             call.request(AHEAD_MESSAGES);
             call.sendMessage(request);
             call.halfClose();
+            if (request instanceof SubscribeRequest subscribe && subscribe.getProgressId() != 0) {
+                reporter.start(subscribe.getProgressId());
+            }
         }
     }
 
     /// Cancels the call. [#take] returns its end.
     synchronized void cancel() {
         cancelled = true;
+        reporter.stop();
         try {
             call.cancel("closed by the reader", null);
         } catch (RejectedExecutionException e) {
@@ -88,6 +98,7 @@ final class FeedCall extends ClientCall.Listener<List<byte[]>> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+        reporter.stop();
         arrive(new Ended(status, trailers));
     }
 }

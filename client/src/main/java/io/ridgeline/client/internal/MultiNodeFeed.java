@@ -301,7 +301,7 @@ final class MultiNodeFeed implements Feed {
     }
 
     private void start(Node node, SortedSet<Integer> partitions) {
-        FeedCall call = new FeedCall(node, request.of(partitions), ready::add);
+        FeedCall call = new FeedCall(node, request.of(partitions), request::handled, ready::add);
         shares.put(call, new Share(partitions));
         if (closed) {
             call.cancel();

@@ -107,7 +107,8 @@ final class SingleNodeFeed implements Feed {
             pause(nodes.nanosUntilUsable(now));
             return;
         }
-        FeedCall started = new FeedCall(node, request.of(new TreeSet<>()), any -> {});
+        FeedCall started =
+                new FeedCall(node, request.of(new TreeSet<>()), request::handled, any -> {});
         call = started;
         if (closed.getCount() > 0) {
             started.start();

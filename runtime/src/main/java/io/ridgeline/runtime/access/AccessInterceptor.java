@@ -59,7 +59,11 @@ public final class AccessInterceptor implements ServerInterceptor {
             return next.startCall(call, headers);
         } else if (!access.isEnabled()) {
             return Contexts.interceptCall(
-                    CallAccess.UNLIMITED.attachedTo(Context.current()), call, headers, next);
+                    new CallAccess(User.ANYONE, address(call), access::onDenied)
+                            .attachedTo(Context.current()),
+                    call,
+                    headers,
+                    next);
         }
         Credentials credentials =
                 Credentials.of(
@@ -129,7 +133,8 @@ public final class AccessInterceptor implements ServerInterceptor {
             ServerCallHandler<Q, R> next,
             Credentials credentials,
             User user) {
-        Context context = new CallAccess(user, access::onDenied).attachedTo(Context.current());
+        Context context =
+                new CallAccess(user, address(call), access::onDenied).attachedTo(Context.current());
         TrackedCall tracked = TrackedCall.current();
         if (tracked == null
                 || call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {

@@ -19,13 +19,15 @@ public final class CallAccess {
     private static final Context.Key<CallAccess> KEY = Context.key("ridgeline-call-access");
 
     /// Access to all streams.
-    public static final CallAccess UNLIMITED = new CallAccess(User.ANYONE, (_, _) -> {});
+    public static final CallAccess UNLIMITED = new CallAccess(User.ANYONE, "", (_, _) -> {});
 
     private final User user;
+    private final String address;
     private final BiConsumer<String, String> onDenied;
 
     /// @param onDenied receives the caller and the reason if a stream is denied
-    CallAccess(User user, BiConsumer<String, String> onDenied) {
+    CallAccess(User user, String address, BiConsumer<String, String> onDenied) {
+        this.address = address;
         this.user = user;
         this.onDenied = onDenied;
     }
@@ -44,6 +46,16 @@ public final class CallAccess {
     /// {@return a context in which [#current] returns this}
     public Context attachedTo(Context context) {
         return context.withValue(KEY, this);
+    }
+
+    /// {@return the name of the user; empty without authentication}
+    public String userName() {
+        return user.equals(User.ANYONE) ? "" : user.name();
+    }
+
+    /// {@return the IP address of the client}
+    public String address() {
+        return address;
     }
 
     /// {@return whether the call may see an event}

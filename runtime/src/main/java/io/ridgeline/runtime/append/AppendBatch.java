@@ -1,11 +1,21 @@
 package io.ridgeline.runtime.append;
 
+import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.ExecuteTransaction;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.runtime.shard.ShardInput;
 import io.ridgeline.runtime.shard.ShardLoop;
+import io.ridgeline.runtime.shard.TurnTimes;
+import io.ridgeline.runtime.trace.PhaseTimes;
+import io.ridgeline.runtime.trace.TracedWrite;
+import io.ridgeline.runtime.trace.WritePhase;
+import io.ridgeline.runtime.trace.WriteSpan;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The appends of one request message that go to the same shard, submitted together.
 final class AppendBatch implements ShardInput {
@@ -16,12 +26,20 @@ final class AppendBatch implements ShardInput {
     private final long arrivedNanos;
     private int bytes;
     private int appends;
-    private long orderedNanos;
+    private long dequeuedNanos;
+    private @Nullable TurnTimes orderedIn;
+
+    /// The appends with a trace context.
+    private final Map<PendingAppend, TracedWrite> traced = new LinkedHashMap<>();
+
+    private final Map<PendingAppend, WriteSpan> spans = new LinkedHashMap<>();
 
     /// The number of appends that the current turn has answered. Used on the shard's thread only.
     private int answered;
 
     private long answeredBytes;
+    private long answeredNanos;
+    private boolean answeredByOtherNode;
 
     /// @param onAnswered called at the end of each turn that answered some of the appends
     /// @param arrivedNanos the time at which the message arrived
@@ -39,6 +57,10 @@ final class AppendBatch implements ShardInput {
         appends++;
     }
 
+    void trace(PendingAppend append, TracedWrite write) {
+        traced.put(append, write);
+    }
+
     void submit() {
         loop.submit(this);
     }
@@ -50,13 +72,23 @@ final class AppendBatch implements ShardInput {
 
     @Override
     public void apply(Shard shard, long nowNanos) {
-        // The turn may have started before the message arrived.
-        orderedNanos = nowNanos - arrivedNanos > 0 ? nowNanos : arrivedNanos;
+        dequeuedNanos = System.nanoTime();
+        orderedIn = loop.turnTimes();
+        if (!traced.isEmpty()) {
+            traced.forEach(this::startSpan);
+        }
         for (int i = 0; i < requests.size(); i++) {
             shard.onExecute(requests.get(i), nowNanos);
         }
         // Pending answers refer to this batch, which must not keep the transactions in memory.
         requests.clear();
+    }
+
+    private void startSpan(PendingAppend append, TracedWrite write) {
+        WriteSpan span = loop.traces().onClientWrite(write, arrivedNanos);
+        if (span != null) {
+            spans.put(append, span);
+        }
     }
 
     @Override
@@ -75,8 +107,10 @@ final class AppendBatch implements ShardInput {
     }
 
     /// Notes that one of the appends was answered, on the shard's thread.
-    void onAnswer(int appendBytes) {
+    void onAnswer(int appendBytes, boolean forwarded) {
         if (answered == 0) {
+            answeredNanos = System.nanoTime();
+            answeredByOtherNode = forwarded;
             loop.afterTurn(this::afterTurn);
         }
         answered++;
@@ -89,7 +123,30 @@ final class AppendBatch implements ShardInput {
         answered = 0;
         answeredBytes = 0;
         admission.release(count, released);
-        loop.onAnswered(orderedNanos - arrivedNanos, System.nanoTime() - orderedNanos);
+        PhaseTimes times = new PhaseTimes(arrivedNanos).add(WritePhase.QUEUE, dequeuedNanos);
+        if (answeredByOtherNode) {
+            times.add(WritePhase.FORWARD, System.nanoTime());
+        } else {
+            Objects.requireNonNull(orderedIn).addTo(times, answeredNanos);
+        }
         onAnswered.run();
+        loop.onAnswered(count, times.add(WritePhase.REPLY, System.nanoTime()));
+        if (!spans.isEmpty()) {
+            spans.entrySet()
+                    .removeIf(each -> endSpan(each.getValue(), each.getKey().result(), times));
+        }
+    }
+
+    /// {@return whether the append has a result, so that its span has ended}
+    private static boolean endSpan(
+            WriteSpan span, @Nullable AppendResult result, PhaseTimes times) {
+        if (result == null) {
+            return false;
+        }
+        if (!(result instanceof AppendResult.Appended)) {
+            span.fail(result.getClass().getSimpleName());
+        }
+        span.end(times);
+        return true;
     }
 }

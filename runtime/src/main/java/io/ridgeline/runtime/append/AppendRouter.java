@@ -13,6 +13,7 @@ import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoop;
+import io.ridgeline.runtime.trace.TracedWrite;
 import io.ridgeline.runtime.wire.AppendLimits;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ParsedAppend;
@@ -239,6 +240,10 @@ public final class AppendRouter {
                 Partition partition,
                 long deadline,
                 PendingAppend pending) {
+            if (!append.traceparent().isEmpty()) {
+                batch.trace(
+                        pending, TracedWrite.of(partition.id(), transaction, append.traceparent()));
+            }
             batch.add(
                     new ExecuteTransaction(
                             partition.id(),

@@ -50,7 +50,7 @@ final class PendingAppend implements Consumer<AppendResult> {
             forwarded.onResult(answer);
         }
         if (batch != null) {
-            batch.onAnswer(bytes);
+            batch.onAnswer(bytes, forwardedPartition != null);
         }
     }
 

@@ -49,6 +49,18 @@ final class ConfigValidator {
         autoOrNumber("reads.threads", config.reads().threads(), 256);
         size("reads.page-bytes", config.reads().pageBytes(), 4_096, 4 * MEBIBYTE);
         duration("reads.checkpoint-interval", config.reads().checkpointInterval());
+        duration("monitoring.interval", config.monitoring().interval());
+        duration("monitoring.stalled-after", config.monitoring().stalledAfter());
+        duration("monitoring.stuck-after", config.monitoring().stuckAfter());
+        duration("monitoring.slow-sync", config.monitoring().slowSync());
+        config.tracing()
+                .endpoint()
+                .ifPresent(url ->
+                        require(
+                                url.matches("https?://[^\\s/]+/?"),
+                                "tracing.endpoint",
+                                url,
+                                "a URL such as http://collector:4317"));
         size("scrub.rate", config.scrub().rate(), 0, 1_024 * MEBIBYTE);
         Duration pause = config.scrub().pause();
         require(

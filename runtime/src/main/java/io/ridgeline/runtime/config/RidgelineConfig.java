@@ -112,6 +112,12 @@ public interface RidgelineConfig {
     /// The continuous verification of the data of this node.
     Scrub scrub();
 
+    /// Health findings and metrics.
+    Monitoring monitoring();
+
+    /// Tracing with OpenTelemetry.
+    Tracing tracing();
+
     /// Logging, to standard error.
     Log log();
 
@@ -147,6 +153,38 @@ public interface RidgelineConfig {
         /// keep their certificates.
         @WithDefault("1m")
         Duration reload();
+    }
+
+    /// Monitoring.
+    interface Monitoring {
+        /// The time between two samples of the node's state.
+        @WithDefault("1s")
+        Duration interval();
+
+        /// Whether the latency of appends is measured.
+        @WithDefault("true")
+        boolean latencies();
+
+        /// A subscriber is stalled if events have been waiting for this time, and it has taken
+        /// none.
+        @WithDefault("60s")
+        Duration stalledAfter();
+
+        /// The time after which unconfirmed entries, lagging replicas and missing coordinators are
+        /// reported.
+        @WithDefault("10s")
+        Duration stuckAfter();
+
+        /// The disk is slow if its syncs take longer than this on average.
+        @WithDefault("50ms")
+        Duration slowSync();
+    }
+
+    /// Tracing.
+    interface Tracing {
+        /// The receiver of spans, by OTLP over gRPC, such as `http://collector:4317`. Without one,
+        /// tracing is off.
+        Optional<String> endpoint();
     }
 
     /// Scrubbing.

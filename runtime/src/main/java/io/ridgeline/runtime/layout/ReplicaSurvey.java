@@ -3,15 +3,12 @@ package io.ridgeline.runtime.layout;
 import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
 import io.ridgeline.engine.Role;
-import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.shard.EntrySizes;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.spi.NodeId;
-import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
-import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,23 +32,20 @@ import java.util.function.BiConsumer;
 /// request or 1 for an answer; u64 id of the request; in an answer, varint number of reports and
 /// the reports.
 public final class ReplicaSurvey {
-    private static final int KIND = 0x4C;
+    /// The first byte of the messages.
+    public static final int KIND = 0x4C;
+
     private static final long TIMEOUT_MILLIS = 2_000;
     private static final int ANSWERS_MAX = 16;
-    private static final int SAMPLES = 8;
-    private static final int SAMPLE_BYTES = 16 << 10;
 
     private final NodeId self;
     private final List<ShardLoop> loops;
-    private final PartitionTable partitions;
+    private final EntrySizes sizes;
     private final BiConsumer<NodeId, ByteBuffer> sender;
     private final Map<Long, CompletableFuture<List<ReplicaReport>>> awaited =
             new ConcurrentHashMap<>();
-    private final Map<PartitionId, Sample> samples = new ConcurrentHashMap<>();
-    private final Semaphore answering = new Semaphore(ANSWERS_MAX);
 
-    /// The average size of an entry, measured when a log had a certain length.
-    private record Sample(long entries, long entryBytes) {}
+    private final Semaphore answering = new Semaphore(ANSWERS_MAX);
 
     /// @param sender sends to a peer if it is connected
     public ReplicaSurvey(
@@ -61,13 +55,8 @@ public final class ReplicaSurvey {
             BiConsumer<NodeId, ByteBuffer> sender) {
         this.self = self;
         this.loops = List.copyOf(loops);
-        this.partitions = partitions;
+        this.sizes = new EntrySizes(partitions);
         this.sender = sender;
-    }
-
-    /// {@return whether a message belongs to a survey}
-    public static boolean isSurvey(ByteBuffer message) {
-        return message.hasRemaining() && message.get(message.position()) == KIND;
     }
 
     /// Handles a request or an answer, without blocking.
@@ -170,7 +159,9 @@ public final class ReplicaSurvey {
                 status.voter(),
                 coordinates ? status.epoch() : 0,
                 status.last().index(),
-                coordinates ? entryBytes(status.partition(), status.watermark().index()) : 0,
+                coordinates
+                        ? sizes.averageBytes(status.partition(), status.watermark().index())
+                        : 0,
                 status.replicas().stream()
                         .filter(ReplicaStatus::member)
                         .map(ReplicaStatus::node)
@@ -179,33 +170,5 @@ public final class ReplicaSurvey {
                         .filter(each -> each.degraded() == PartitionStatus.Degradation.DRAINED)
                         .map(ReplicaStatus::node)
                         .toList());
-    }
-
-    /// Reads a few pages from all over a log, and again once it has grown by a quarter.
-    private long entryBytes(PartitionId id, long entries) {
-        Sample known = samples.getOrDefault(id, new Sample(0, 0));
-        Partition partition = partitions.getIncludingSystem(id);
-        if (partition == null || entries <= known.entries() + known.entries() / 4) {
-            return known.entryBytes();
-        }
-        double sum = 0;
-        try {
-            for (int i = 0; i < SAMPLES; i++) {
-                sum +=
-                        partition
-                                .reader()
-                                .entries(1 + entries * i / SAMPLES, entries, SAMPLE_BYTES)
-                                .stream()
-                                .mapToInt(Entry::lengthBytes)
-                                .average()
-                                .orElse(0);
-            }
-        } catch (StorageException _) {
-            // The log is damaged or has moved away, which does not matter for an estimate.
-            return known.entryBytes();
-        }
-        Sample sample = new Sample(entries, Math.round(sum / SAMPLES));
-        samples.put(id, sample);
-        return sample.entryBytes();
     }
 }

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.node;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.ShardSettings;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.runtime.cluster.ClockOffsets;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.cluster.ClusterRecord;
 import io.ridgeline.runtime.cluster.FoundingFacts;
@@ -167,7 +168,10 @@ final class NodeStartup {
         updateMembers(peers);
         peers.onStartHeard(state::onStartHeard);
         PeerMessageDispatcher dispatcher =
-                new PeerMessageDispatcher(peers, memory.share(MemoryUse.PEER_MESSAGES));
+                new PeerMessageDispatcher(
+                        peers,
+                        new ClockOffsets(this::sendNow, System::currentTimeMillis),
+                        memory.share(MemoryUse.PEER_MESSAGES));
         transport.start(dispatcher);
         ClusterRecord record =
                 recorded.orElseGet(() ->
@@ -183,7 +187,7 @@ final class NodeStartup {
         List<ShardLoop> loops = new ArrayList<>();
         PartitionTable opened = openPartitions(self, record, layout, loops);
         ReplicaSurvey survey = new ReplicaSurvey(self.node(), loops, opened, this::sendNow);
-        dispatcher.attach(loops, survey);
+        dispatcher.attach(loops, opened, survey);
         loops.forEach(ShardLoop::start);
         loops.forEach(ShardLoop::awaitStart);
         LayoutService layoutService =

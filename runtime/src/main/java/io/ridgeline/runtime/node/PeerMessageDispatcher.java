@@ -2,12 +2,16 @@ package io.ridgeline.runtime.node;
 
 import io.ridgeline.engine.message.FrameReader;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.runtime.cluster.ClockOffsets;
 import io.ridgeline.runtime.cluster.Hello;
 import io.ridgeline.runtime.cluster.Peers;
 import io.ridgeline.runtime.layout.ReplicaSurvey;
 import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardInput;
 import io.ridgeline.runtime.shard.ShardLoop;
+import io.ridgeline.runtime.trace.TracedWrite;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.transport.Lane;
@@ -16,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -32,11 +37,13 @@ final class PeerMessageDispatcher implements MessageHandler {
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Peers peers;
+    private final ClockOffsets clocks;
     private final MemoryShare memory;
     private final Map<NodeId, MalformedMessages> malformed = new HashMap<>();
     private final SortedSet<NodeId> connected = new TreeSet<>();
     private volatile List<ShardLoop> loops = List.of();
     private volatile @Nullable ReplicaSurvey survey;
+    private volatile @Nullable PartitionTable partitions;
 
     /// The malformed messages of a peer.
     private static final class MalformedMessages {
@@ -52,18 +59,24 @@ final class PeerMessageDispatcher implements MessageHandler {
     }
 
     /// @param memory the memory for messages that wait for their shard
-    PeerMessageDispatcher(Peers peers, MemoryShare memory) {
+    PeerMessageDispatcher(Peers peers, ClockOffsets clocks, MemoryShare memory) {
+        this.clocks = clocks;
         this.peers = peers;
         this.memory = memory;
     }
 
     /// Passes messages to these loops from now on.
-    void attach(List<ShardLoop> started, ReplicaSurvey replicaSurvey) {
+    void attach(List<ShardLoop> started, PartitionTable opened, ReplicaSurvey replicaSurvey) {
+        partitions = opened;
         survey = replicaSurvey;
         synchronized (connected) {
             loops = List.copyOf(started);
             connected.forEach(this::notifyConnected);
         }
+    }
+
+    ClockOffsets clocks() {
+        return clocks;
     }
 
     /// {@return the connected peers, sorted}
@@ -89,11 +102,12 @@ final class PeerMessageDispatcher implements MessageHandler {
             if (peers.isIncompatible(from)) {
                 return;
             }
-            ReplicaSurvey attached = survey;
-            if (!ReplicaSurvey.isSurvey(message)) {
-                onFrame(from, message);
-            } else if (attached != null) {
-                attached.onMessage(from, message);
+            switch (message.hasRemaining() ? message.get(message.position()) : 0) {
+                case ReplicaSurvey.KIND ->
+                        Optional.ofNullable(survey).ifPresent(it -> it.onMessage(from, message));
+                case ClockOffsets.KIND -> clocks.onMessage(from, message);
+                case TracedWrite.KIND -> onTracedWrite(message);
+                default -> onFrame(from, message);
             }
         } catch (MalformedDataException e) {
             onMalformed(from, e);
@@ -120,6 +134,21 @@ final class PeerMessageDispatcher implements MessageHandler {
                 from,
                 cause.getMessage(),
                 more == 0 ? "" : " (and " + more + " more since the last line)");
+    }
+
+    private void onTracedWrite(ByteBuffer message) {
+        int length = message.remaining();
+        long arrivedAt = System.nanoTime();
+        TracedWrite write = TracedWrite.decode(message);
+        PartitionTable table = partitions;
+        Partition partition = table == null ? null : table.get(write.partition());
+        if (partition != null && memory.tryTake(length)) {
+            ShardLoop loop = partition.loop();
+            loop.submit((_, _) -> {
+                memory.release(length);
+                loop.traces().onAnnounced(write, arrivedAt);
+            });
+        }
     }
 
     private void onFrame(NodeId from, ByteBuffer message) {

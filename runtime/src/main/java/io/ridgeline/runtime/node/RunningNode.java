@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.node;
 
+import io.ridgeline.runtime.cluster.ClockOffsets;
 import io.ridgeline.runtime.cluster.Peers;
 import io.ridgeline.runtime.layout.LayoutService;
 import io.ridgeline.runtime.shard.PartitionTable;
@@ -136,7 +137,13 @@ public final class RunningNode {
         return plugin instanceof Metered metered ? metered.meters() : List.of();
     }
 
-    Incarnation self() {
+    /// {@return the offsets of the clocks of other nodes}
+    public ClockOffsets clocks() {
+        return dispatcher.clocks();
+    }
+
+    /// {@return the incarnation of this node}
+    public Incarnation self() {
         return self;
     }
 

@@ -1,19 +1,13 @@
 package io.ridgeline.runtime.observe;
 
-import io.ridgeline.engine.PartitionStatus;
-import io.ridgeline.engine.Role;
+import io.ridgeline.api.v1.HealthFinding;
+import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.runtime.node.Node;
-import io.ridgeline.runtime.node.RunningNode;
-import io.ridgeline.runtime.shard.ShardLoop;
-import io.ridgeline.spi.PartitionId;
 import io.smallrye.health.api.Wellness;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
@@ -24,11 +18,10 @@ import org.eclipse.microprofile.health.Startup;
 /// The health checks of a node.
 ///
 /// Orchestrators use startup (the data is recovered), readiness (see [Node#isReady]) and liveness
-/// (false if only a restart helps). Wellness is for people and alerts: it shows whether a part of
-/// the node has failed permanently.
+/// (false if only a restart helps). Wellness is for people and alerts: it lists the findings of the
+/// [NodeMonitor], and is false if one is critical.
 @Singleton
 final class NodeHealth {
-    private static final long STATUS_TIMEOUT_SECONDS = 2;
 
     private final Node node;
 
@@ -60,43 +53,28 @@ final class NodeHealth {
     @Produces
     @Singleton
     @Wellness
-    HealthCheck well() {
+    HealthCheck well(NodeMonitor monitor) {
         return () -> {
-            SortedMap<String, String> failures = failures();
+            List<HealthFinding> findings =
+                    monitor.details().map(NodeDetails::getFindingsList).orElse(List.of());
             HealthCheckResponseBuilder response =
-                    HealthCheckResponse.named("partitions").status(failures.isEmpty());
-            failures.forEach(response::withData);
+                    HealthCheckResponse.named("findings")
+                            .status(findings.stream().noneMatch(HealthFinding::getCritical));
+            findings.stream()
+                    .collect(
+                            Collectors.groupingBy(
+                                    HealthFinding::getCode,
+                                    Collectors.mapping(
+                                            each ->
+                                                    "%s: %s. %s"
+                                                            .formatted(
+                                                                    each.getNode(),
+                                                                    each.getMessage(),
+                                                                    each.getNextStep()),
+                                            Collectors.joining(" "))))
+                    .forEach(response::withData);
             return response.build();
         };
-    }
-
-    /// {@return the stopped partitions of this node, each with the reason}
-    private SortedMap<String, String> failures() {
-        SortedMap<String, String> failures = new TreeMap<>();
-        RunningNode running = node.running();
-        if (running == null) {
-            return failures;
-        }
-        SortedMap<String, CompletableFuture<SortedMap<PartitionId, PartitionStatus>>> statuses =
-                new TreeMap<>();
-        for (ShardLoop loop : running.loops()) {
-            statuses.put(
-                    "bucket " + loop.bucketNumber(),
-                    loop.status().orTimeout(STATUS_TIMEOUT_SECONDS, TimeUnit.SECONDS));
-        }
-        statuses.forEach((bucket, status) -> {
-            try {
-                status.join()
-                        .forEach((partition, state) -> {
-                            if (state.role() == Role.STOPPED) {
-                                failures.put("partition " + partition, state.stopReason());
-                            }
-                        });
-            } catch (CompletionException e) {
-                failures.put(bucket, "does not respond; its disk may be stalled");
-            }
-        });
-        return failures;
     }
 
     private static HealthCheckResponse response(String name, boolean up) {

@@ -6,6 +6,8 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.opentelemetry.api.trace.Tracer;
+import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.QuorumInUse;
 import io.ridgeline.engine.Role;
@@ -17,10 +19,14 @@ import io.ridgeline.runtime.node.RunningNode;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.runtime.shard.ShardLoopListener;
+import io.ridgeline.runtime.trace.PhaseTimes;
+import io.ridgeline.runtime.trace.WritePhase;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -34,22 +40,51 @@ public final class NodeMetrics implements ShardLoopListener {
 
     private final EngineEventLogger events = new EngineEventLogger(LOG_DELAY, LOG::log);
     private final MeterRegistry registry;
-    private final Timer syncs;
-    private final Timer queued;
-    private final Timer confirmed;
+    private final Tracer tracer;
+    private final boolean measuresLatencies;
+    private final Takeovers takeovers;
+    private final LatencyHistogram syncs;
+    private final LatencyHistogram appendLatency;
+    private final Map<WritePhase, LatencyHistogram> phases = new EnumMap<>(WritePhase.class);
+    private final Counter answered;
+    private final RecentRate appendRate = new RecentRate(LatencyHistogram.RECENT_INTERVALS);
     private final DistributionSummary turnAppends;
     private final DistributionSummary turnBytes;
 
     /// @param registry the registry for all meters
-    public NodeMetrics(MeterRegistry registry) {
+    /// @param measuresLatencies whether the latency of appends is recorded
+    public NodeMetrics(MeterRegistry registry, Tracer tracer, boolean measuresLatencies) {
         this.registry = registry;
+        this.tracer = tracer;
+        this.measuresLatencies = measuresLatencies;
+        takeovers = new Takeovers(registry);
         syncs =
-                Timer.builder("ridgeline.sync")
-                        .description("Time of one write and fsync of a bucket")
-                        .publishPercentiles(0.5, 0.99)
+                new LatencyHistogram(
+                        "sync",
+                        Timer.builder("ridgeline.sync")
+                                .description("Time of one write and fsync of a bucket"),
+                        registry);
+        appendLatency =
+                new LatencyHistogram(
+                        "total",
+                        Timer.builder("ridgeline.append")
+                                .description(
+                                        "Time from the arrival of a batch of appends until its answer"),
+                        registry);
+        for (WritePhase phase : WritePhase.values()) {
+            phases.put(
+                    phase,
+                    new LatencyHistogram(
+                            phase.label(),
+                            Timer.builder("ridgeline.append.phase")
+                                    .description("Time that a batch of appends spends in a phase")
+                                    .tag("phase", phase.label()),
+                            registry));
+        }
+        answered =
+                Counter.builder("ridgeline.appends")
+                        .description("Appends of this node's clients that the engine has answered")
                         .register(registry);
-        queued = phase("queue");
-        confirmed = phase("confirm");
         turnAppends =
                 DistributionSummary.builder("ridgeline.turn.appends")
                         .description("Appends that share a write and an fsync")
@@ -166,20 +201,31 @@ public final class NodeMetrics implements ShardLoopListener {
         Gauge.builder(name, value).description(description).register(registry);
     }
 
-    private Timer phase(String phase) {
-        return Timer.builder("ridgeline.append.phase")
-                .description(
-                        "Latency of appends: queue until they are ordered, then confirm until a"
-                                + " quorum has them on disk")
-                .tag("phase", phase)
-                .publishPercentiles(0.5, 0.99)
-                .register(registry);
+    Takeovers takeovers() {
+        return takeovers;
+    }
+
+    /// Adds the latencies and the rate of appends to a sample. Called by one thread.
+    void addLatencies(NodeDetails.Builder sample, long nowNanos) {
+        sample.setAppendLatency(appendLatency.sample())
+                .setAppendsPerSecond(appendRate.add(answered.count(), nowNanos));
+        sample.getDiskBuilder().setSync(syncs.sample());
+        phases.values().forEach(phase -> sample.addPhases(phase.sample()));
     }
 
     @Override
-    public void onAnswered(ShardLoop loop, long queueNanos, long confirmNanos) {
-        queued.record(queueNanos, TimeUnit.NANOSECONDS);
-        confirmed.record(confirmNanos, TimeUnit.NANOSECONDS);
+    public Tracer tracer() {
+        return tracer;
+    }
+
+    @Override
+    public void onAnswered(ShardLoop loop, int appends, PhaseTimes times) {
+        answered.increment(appends);
+        if (measuresLatencies) {
+            appendLatency.record(times.totalNanos());
+            times.forEach((phase, startedAt, endedAt) ->
+                    Objects.requireNonNull(phases.get(phase)).record(endedAt - startedAt));
+        }
     }
 
     @Override
@@ -190,7 +236,7 @@ public final class NodeMetrics implements ShardLoopListener {
 
     @Override
     public void onSynced(ShardLoop loop, long nanos) {
-        syncs.record(nanos, TimeUnit.NANOSECONDS);
+        syncs.record(nanos);
     }
 
     @Override
@@ -207,6 +253,7 @@ public final class NodeMetrics implements ShardLoopListener {
         count(event.getClass().getSimpleName()).increment();
         LOG.debugf("bucket %d: %s", loop.bucketNumber(), event);
         events.add(event);
+        takeovers.onEvent(event);
     }
 
     /// Writes pending log lines.

@@ -5,6 +5,7 @@ import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
+import io.ridgeline.api.v1.ReportProgressRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.UnreadResponses;
@@ -16,8 +17,8 @@ import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -38,7 +39,8 @@ public final class ReadService implements AutoCloseable {
     private final UnreadResponses unreadResponses;
     private final ExecutorService executor;
     private final ScheduledExecutorService timer;
-    private final Set<SubscribeCall> subscriptions = ConcurrentHashMap.newKeySet();
+    private final Map<SubscribeCall, SubscriberProgress> subscriptions = new ConcurrentHashMap<>();
+    private final Map<Long, SubscriberProgress> byProgressId = new ConcurrentHashMap<>();
     private final Map<PartitionId, SubscriptionNotifier> notifiers = new ConcurrentHashMap<>();
     private volatile boolean stopping;
 
@@ -68,7 +70,7 @@ public final class ReadService implements AutoCloseable {
         long millis = settings.checkpointInterval().toMillis();
         ScheduledFuture<?> _ =
                 timer.scheduleWithFixedDelay(
-                        () -> subscriptions.forEach(SubscribeCall::onCheckpointTimer),
+                        () -> subscriptions.keySet().forEach(SubscribeCall::onCheckpointTimer),
                         millis,
                         millis,
                         TimeUnit.MILLISECONDS);
@@ -136,11 +138,24 @@ public final class ReadService implements AutoCloseable {
         return subscriptions.size();
     }
 
+    /// {@return the open subscriptions, in any order}
+    public List<SubscriberProgress> subscribers() {
+        return List.copyOf(subscriptions.values());
+    }
+
+    /// Notes how far a subscriber has handled its events.
+    public void onProgress(ReportProgressRequest report) {
+        SubscriberProgress progress = byProgressId.get(report.getProgressId());
+        if (progress != null) {
+            progress.onReport(report.getPosition());
+        }
+    }
+
     /// Ends all subscriptions and refuses new reads.
     public void stop() {
         stopping = true;
         readIndexes.stop();
-        subscriptions.forEach(each -> each.end(Refusal.stopping()));
+        subscriptions.keySet().forEach(each -> each.end(Refusal.stopping()));
     }
 
     @Override
@@ -177,11 +192,14 @@ public final class ReadService implements AutoCloseable {
     /// Opens a subscription: it is notified of new events from now on.
     ///
     /// @throws RefusedException if too many are open
-    void register(SubscribeCall call, SubscriptionPlan plan) {
+    void register(SubscribeCall call, SubscriptionPlan plan, SubscriberProgress progress) {
         if (subscriptions.size() >= settings.subscriptionsMax()) {
             throw new RefusedException(SubscribeCall.tooMany(settings.subscriptionsMax()));
         }
-        subscriptions.add(call);
+        subscriptions.put(call, progress);
+        if (progress.progressId() != 0) {
+            byProgressId.putIfAbsent(progress.progressId(), progress);
+        }
         if (stopping) {
             call.end(Refusal.stopping());
         }
@@ -195,7 +213,10 @@ public final class ReadService implements AutoCloseable {
         for (SubscribedPartition each : plan.partitions()) {
             notifier(each).remove(each.stream(), call);
         }
-        subscriptions.remove(call);
+        SubscriberProgress progress = subscriptions.remove(call);
+        if (progress != null) {
+            byProgressId.remove(progress.progressId(), progress);
+        }
     }
 
     private SubscriptionNotifier notifier(SubscribedPartition subscribed) {

@@ -45,7 +45,8 @@ record StreamVersionLookup(StreamKey stream) {
         return low;
     }
 
-    private long sequence(Partition partition, long version, long lastIndex) {
+    /// {@return the sequence of an event of the stream; -1 if it does not exist}
+    long sequence(Partition partition, long version, long lastIndex) {
         long[] found = {-1};
         new PartitionCursor(partition, stream, Direction.FORWARD, version)
                 .read(

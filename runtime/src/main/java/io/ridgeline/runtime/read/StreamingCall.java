@@ -126,6 +126,11 @@ abstract class StreamingCall<Q> extends ServerCall.Listener<Q> {
         }
     }
 
+    /// {@return whether the connection accepts no more messages} Any thread may call it.
+    final boolean isBlocked() {
+        return !call.isReady();
+    }
+
     /// {@return whether the current step should end, even within a transaction}
     final boolean isStepFull() {
         return stepBytes >= STEP_BYTES_MAX;

@@ -20,6 +20,7 @@ import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,7 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
     // Used by one thread at a time, the one that runs a step.
 
     private @Nullable SubscriptionPlan plan;
+    private @Nullable SubscriberProgress progress;
     private EventFilter filter = EventFilter.of(Filter.getDefaultInstance());
     private long checkpointEvents = DEFAULT_CHECKPOINT_EVENTS;
     private long eventsSinceCheckpoint;
@@ -143,8 +145,9 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
         if (!startExists(newPlan)) {
             return null;
         }
+        progress = new SubscriberProgress(received, access, newPlan.partitions(), this::isBlocked);
         plan = newPlan;
-        reads.register(this, newPlan);
+        reads.register(this, newPlan, progress);
         return newPlan;
     }
 
@@ -190,6 +193,7 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
         reading = partition;
         boolean any = partition.read(reads.pageBytes(), this);
         sendEvents();
+        Objects.requireNonNull(progress).onSent(partition);
         return any;
     }
 

@@ -8,9 +8,12 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.StorageException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// The progress of a subscription in one partition, or in one stream of it. Not thread-safe.
+/// The progress of a subscription in one partition, or in one stream of it. Not thread-safe, unless
+/// noted.
 final class SubscribedPartition {
     private final PartitionCursor cursor;
 
@@ -27,11 +30,29 @@ final class SubscribedPartition {
     /// The sequence in the last position that was sent to the subscriber.
     private long reportedSequence;
 
+    /// The version at which a subscription to a stream started; 0 if it started after a sequence.
+    private final long firstVersion;
+
+    /// The sequence up to which the subscriber has taken events.
+    private final AtomicLong takenSequence;
+
+    /// The sequence of the last event of the last page.
+    private volatile long sentSequence = -1;
+
+    /// The events that wait for a subscriber.
+    ///
+    /// @param firstSequence the sequence of the oldest one
+    record Backlog(long events, long firstSequence) {
+        static final Backlog NONE = new Backlog(0, -1);
+    }
+
     private SubscribedPartition(PartitionCursor cursor, long historySequence, long readSequence) {
         this.cursor = cursor;
         this.historySequence = historySequence;
         this.readSequence = readSequence;
         this.reportedSequence = readSequence;
+        this.firstVersion = cursor.next();
+        this.takenSequence = new AtomicLong(readSequence);
     }
 
     /// {@return a subscription to a stream that starts at a version}
@@ -112,6 +133,7 @@ final class SubscribedPartition {
             isAtEnd = true;
             return false;
         }
+        sentSequence = readSequence;
         isAtEnd = cursor.stream() == null && cursor.next() > published.lastSequence();
         return true;
     }
@@ -139,5 +161,46 @@ final class SubscribedPartition {
                 .setHistory(cursor.history())
                 .setSequence(readSequence)
                 .build();
+    }
+
+    long readSequence() {
+        return readSequence;
+    }
+
+    /// Any thread may call it.
+    long takenSequence() {
+        return takenSequence.get();
+    }
+
+    /// Notes that the subscriber has taken the events up to a sequence. Any thread may call it.
+    void onTaken(long sequence) {
+        takenSequence.accumulateAndGet(sequence, Math::max);
+    }
+
+    /// {@return the events that the subscriber has not taken} Any thread may call it; may block on
+    /// the disk.
+    ///
+    /// @param isBlocked whether the connection accepts no more events
+    Backlog backlog(boolean isBlocked) {
+        PartitionView now = partition().published();
+        long taken = takenSequence();
+        StreamKey stream = stream();
+        if (stream == null) {
+            return new Backlog(Math.max(0, now.lastSequence() - taken), taken + 1);
+        } else if (!isBlocked && taken >= sentSequence) {
+            return Backlog.NONE;
+        }
+        StreamVersionLookup versions = new StreamVersionLookup(stream);
+        long index = now.watermark().index();
+        try {
+            long first =
+                    Math.max(firstVersion, versions.firstVersionAfter(partition(), taken, index));
+            return new Backlog(
+                    Math.max(0, versions.nextVersion(partition(), index) - first),
+                    versions.sequence(partition(), first, index));
+        } catch (RefusedException | StorageException _) {
+            // The subscription runs into the same error, and continues on another node.
+            return Backlog.NONE;
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.refusal;
 
 import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -138,5 +139,18 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
             case PERMISSION_DENIED -> Status.Code.PERMISSION_DENIED;
             case INTERNAL, ERROR_CODE_UNSPECIFIED, UNRECOGNIZED -> Status.Code.INTERNAL;
         };
+    }
+
+    /// {@return the name of the code in an error that [#toException] has made; else that of its
+    /// gRPC status}
+    public static String codeOf(Throwable error) {
+        com.google.rpc.Status status = StatusProto.fromThrowable(error);
+        try {
+            return status == null || status.getDetailsCount() == 0
+                    ? Status.fromThrowable(error).getCode().name()
+                    : ErrorInfo.parseFrom(status.getDetails(0).getValue()).getReason();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("not a refusal", e);
+        }
     }
 }

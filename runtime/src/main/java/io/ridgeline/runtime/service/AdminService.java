@@ -13,11 +13,19 @@ import io.ridgeline.api.v1.ExportReplicaRequest;
 import io.ridgeline.api.v1.ExportReplicaResponse;
 import io.ridgeline.api.v1.FinishUpgradeRequest;
 import io.ridgeline.api.v1.FinishUpgradeResponse;
+import io.ridgeline.api.v1.GetDiagnosticsRequest;
+import io.ridgeline.api.v1.GetDiagnosticsResponse;
 import io.ridgeline.api.v1.GetLayoutRequest;
+import io.ridgeline.api.v1.GetNodeDetailsRequest;
 import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.Layout;
+import io.ridgeline.api.v1.ListAuditRecordsRequest;
+import io.ridgeline.api.v1.ListAuditRecordsResponse;
+import io.ridgeline.api.v1.ListSubscribersRequest;
+import io.ridgeline.api.v1.ListSubscribersResponse;
 import io.ridgeline.api.v1.MemberStatus;
+import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.api.v1.RecoverPartitionRequest;
 import io.ridgeline.api.v1.RecoverPartitionResponse;
 import io.ridgeline.api.v1.RejoinPartitionRequest;
@@ -34,6 +42,7 @@ import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.audit.AuditLog;
 import io.ridgeline.runtime.layout.LayoutService;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.node.NodeVersion;
@@ -61,9 +70,13 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     private final Node node;
     private final AccessControl access;
+    private final MonitoringCalls monitoring;
+    private final AuditLog audit;
     private final VerifyReplicaCalls verifications = new VerifyReplicaCalls();
 
-    AdminService(Node node, AccessControl access) {
+    AdminService(Node node, AccessControl access, MonitoringCalls monitoring, AuditLog audit) {
+        this.monitoring = monitoring;
+        this.audit = audit;
         this.node = node;
         this.access = access;
     }
@@ -96,18 +109,50 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     }
 
     @Override
+    public void getNodeDetails(
+            GetNodeDetailsRequest request, StreamObserver<NodeDetails> observer) {
+        MonitoringCalls.answer(observer, monitoring::details);
+    }
+
+    @Override
+    public void listSubscribers(
+            ListSubscribersRequest request, StreamObserver<ListSubscribersResponse> observer) {
+        MonitoringCalls.answer(observer, () -> monitoring.subscribers(request));
+    }
+
+    @Override
+    public void listAuditRecords(
+            ListAuditRecordsRequest request, StreamObserver<ListAuditRecordsResponse> observer) {
+        MonitoringCalls.answer(
+                observer,
+                () ->
+                        ListAuditRecordsResponse.newBuilder()
+                                .addAllRecords(audit.list(request).join())
+                                .build());
+    }
+
+    @Override
+    public void getDiagnostics(
+            GetDiagnosticsRequest request, StreamObserver<GetDiagnosticsResponse> observer) {
+        MonitoringCalls.answer(observer, monitoring::diagnostics);
+    }
+
+    @Override
     public void transferPartition(
             TransferPartitionRequest request, StreamObserver<TransferPartitionResponse> observer) {
         execute(
                 commands -> commands.execute(request),
                 TransferPartitionResponse.getDefaultInstance(),
-                observer);
+                audit.begin(request, observer));
     }
 
     @Override
     public void verifyReplica(
             VerifyReplicaRequest request, StreamObserver<VerifyReplicaResponse> observer) {
-        verifications.start(node.running(), request, observer);
+        verifications.start(
+                node.running(),
+                request,
+                audit.ifChanged(request, response -> response.getRepairedEntries() > 0, observer));
     }
 
     @Override
@@ -116,7 +161,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         execute(
                 commands -> commands.execute(request),
                 ChangeReplicaResponse.getDefaultInstance(),
-                observer);
+                audit.begin(request, observer));
     }
 
     @Override
@@ -125,7 +170,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         execute(
                 commands -> commands.execute(request),
                 SyncReplicaResponse.getDefaultInstance(),
-                observer);
+                audit.begin(request, observer));
     }
 
     @Override
@@ -134,7 +179,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         execute(
                 commands -> commands.execute(request),
                 RecoverPartitionResponse.getDefaultInstance(),
-                observer);
+                audit.begin(request, observer));
     }
 
     @Override
@@ -143,7 +188,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         execute(
                 commands -> commands.execute(request),
                 RejoinPartitionResponse.getDefaultInstance(),
-                observer);
+                audit.begin(request, observer));
     }
 
     @Override
@@ -165,7 +210,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         execute(
                 commands -> commands.execute(request),
                 SkipEventResponse.getDefaultInstance(),
-                observer);
+                audit.begin(request, observer));
     }
 
     @Override
@@ -174,7 +219,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         execute(
                 commands -> commands.execute(request),
                 FinishUpgradeResponse.getDefaultInstance(),
-                observer);
+                audit.begin(request, observer));
     }
 
     @Override
@@ -185,7 +230,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void changeLayout(
             ChangeLayoutRequest request, StreamObserver<ChangeLayoutResponse> observer) {
-        LayoutCall.start(node, layouts -> layouts.change(request), observer);
+        LayoutCall.start(node, layouts -> layouts.change(request), audit.begin(request, observer));
     }
 
     /// Executes a command, and answers with the response or the reason for the failure.

@@ -3,11 +3,14 @@ package io.ridgeline.runtime.service;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Deadline;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetEventRequest;
@@ -15,6 +18,8 @@ import io.ridgeline.api.v1.GetRoutingRequest;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
+import io.ridgeline.api.v1.ReportProgressRequest;
+import io.ridgeline.api.v1.ReportProgressResponse;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.runtime.append.AppendRouter;
 import io.ridgeline.runtime.node.Node;
@@ -78,7 +83,22 @@ public final class EventStoreService implements BindableService {
                 raw(EventStoreGrpc.getGetRoutingMethod()),
                 new ParsingCallHandler<>(
                         GetRoutingRequest.parser(), call -> new GetRoutingCall(call, node)));
+        definition.bind(
+                raw(EventStoreGrpc.getReportProgressMethod()),
+                new ParsingCallHandler<>(
+                        ReportProgressRequest.parser(),
+                        call ->
+                                ServerCalls.asyncUnaryCall(this::reportProgress)
+                                        .startCall(call, new Metadata())));
         return definition.build();
+    }
+
+    private void reportProgress(
+            ReportProgressRequest report, StreamObserver<EncodedMessage> observer) {
+        reads.onProgress(report);
+        observer.onNext(
+                EncodedMessage.of(ReportProgressResponse.getDefaultInstance().toByteArray()));
+        observer.onCompleted();
     }
 
     private static long callDeadlineNanos() {

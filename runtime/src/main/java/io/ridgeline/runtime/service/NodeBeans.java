@@ -1,14 +1,18 @@
 package io.ridgeline.runtime.service;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.opentelemetry.api.trace.Tracer;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
 import io.ridgeline.runtime.access.AccessControl;
+import io.ridgeline.runtime.audit.AuditLog;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.memory.MemoryBudget;
 import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.observe.Diagnostics;
 import io.ridgeline.runtime.observe.NodeMetrics;
+import io.ridgeline.runtime.observe.NodeMonitor;
 import io.smallrye.config.SmallRyeConfig;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
@@ -30,8 +34,20 @@ final class NodeBeans {
 
     @Produces
     @Singleton
-    NodeMetrics metrics(MeterRegistry registry) {
-        return new NodeMetrics(registry);
+    NodeMetrics metrics(NodeConfiguration configuration, MeterRegistry registry, Tracer tracer) {
+        return new NodeMetrics(registry, tracer, configuration.values().monitoring().latencies());
+    }
+
+    @Produces
+    @Singleton
+    NodeMonitor monitor(Node node, NodeMetrics metrics, MeterRegistry registry) {
+        return new NodeMonitor(node, metrics, registry);
+    }
+
+    @Produces
+    @Singleton
+    AuditLog auditLog(NodeConfiguration configuration) {
+        return new AuditLog(configuration.node(), configuration.dataFolder());
     }
 
     @Produces
@@ -50,8 +66,11 @@ final class NodeBeans {
         return node;
     }
 
-    void onStart(@Observes StartupEvent event, Node node) {
+    void onStart(
+            @Observes StartupEvent event, Node node, NodeMonitor monitor, Diagnostics diagnostics) {
+        diagnostics.start();
         node.start();
+        monitor.start();
         // Uses another thread, since that of the transport may report the failure.
         node.onFailure(failure -> Thread.ofPlatform().start(() -> shutDown(node, failure)));
     }
@@ -62,7 +81,14 @@ final class NodeBeans {
         Quarkus.asyncExit(1);
     }
 
-    void onStop(@Observes ShutdownEvent event, Node node, NodeMetrics metrics) {
+    void onStop(
+            @Observes ShutdownEvent event,
+            Node node,
+            NodeMetrics metrics,
+            NodeMonitor monitor,
+            Diagnostics diagnostics) {
+        monitor.close();
+        diagnostics.close();
         metrics.flush();
         node.stop();
         metrics.flush();

@@ -8,6 +8,7 @@ import io.ridgeline.engine.Role;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.trace.PhaseTimes;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.LogBucket;
@@ -62,11 +63,13 @@ public final class ShardLoop implements Ports {
     private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Thread thread;
+    private final WriteTraces traces;
     private final InlineExecutionPolicy inlinePolicy = new InlineExecutionPolicy();
 
     // The following fields belong to the thread that holds the shard, as defined by the mailbox.
     // Names that end with `At` are times of System.nanoTime().
 
+    private TurnTimes turnTimes = new TurnTimes();
     private boolean storageFailed;
     private boolean maintenanceDue;
     private @Nullable ClusterLayout layout;
@@ -104,6 +107,7 @@ public final class ShardLoop implements Ports {
         this.transport = transport;
         this.replicationMemory = replicationMemory;
         this.listener = listener;
+        traces = new WriteTraces(listener.tracer(), transport, partitions);
         shard = makeShard.apply(this);
         thread = Thread.ofPlatform().name("ridgeline-bucket-" + bucketNumber).unstarted(this::run);
     }
@@ -230,8 +234,23 @@ public final class ShardLoop implements Ports {
     /// Reports the latency of answered appends to the listener. Called on the shard's thread.
     ///
     /// @see ShardLoopListener#onAnswered
-    public void onAnswered(long queueNanos, long confirmNanos) {
-        listener.onAnswered(this, queueNanos, confirmNanos);
+    public void onAnswered(int appends, PhaseTimes times) {
+        listener.onAnswered(this, appends, times);
+    }
+
+    /// {@return the times of the current turn} Called on the shard's thread.
+    public TurnTimes turnTimes() {
+        return turnTimes;
+    }
+
+    /// {@return the traced writes} Called on the shard's thread.
+    public WriteTraces traces() {
+        return traces;
+    }
+
+    /// {@return whether the events are stored on another machine}
+    public boolean isStorageRemote() {
+        return bucket.isRemote();
     }
 
     /// {@return the status of all partitions of this bucket}
@@ -351,8 +370,12 @@ public final class ShardLoop implements Ports {
     }
 
     private void finishTurn(long now, int appends, int bytes) {
+        turnTimes.startedAt = now;
+        turnTimes.orderedAt = System.nanoTime();
         shard.endTurn(now);
         transport.flush();
+        turnTimes.sentAt = System.nanoTime();
+        turnTimes.syncedAt = turnTimes.sentAt;
         boolean writes = !storageFailed && bucket.isDirty();
         if (writes) {
             sync();
@@ -374,6 +397,8 @@ public final class ShardLoop implements Ports {
             }
             afterTurn.clear();
         }
+        traces.afterTurn(turnTimes, writes && !storageFailed);
+        turnTimes = new TurnTimes();
         if (writes) {
             inlinePolicy.onWrote(appends, bytes, System.nanoTime());
         }
@@ -405,6 +430,7 @@ public final class ShardLoop implements Ports {
         }
         long now = System.nanoTime();
         diskUsedAt = now;
+        turnTimes.syncedAt = now;
         inlinePolicy.onSynced(now - startedAt);
         listener.onSynced(this, now - startedAt);
         shard.onSynced(now);

@@ -1,6 +1,8 @@
 package io.ridgeline.runtime.shard;
 
+import io.opentelemetry.api.trace.Tracer;
 import io.ridgeline.engine.EngineEvent;
+import io.ridgeline.runtime.trace.PhaseTimes;
 
 /// Observes shard loops. Called on the threads of the loops, so implementations must be fast.
 public interface ShardLoopListener {
@@ -14,9 +16,11 @@ public interface ShardLoopListener {
 
     /// Called when appends that arrived in the same message were answered.
     ///
-    /// @param queueNanos the time from their arrival until they were ordered
-    /// @param confirmNanos the time from then until a quorum had them on disk, or they were refused
-    void onAnswered(ShardLoop loop, long queueNanos, long confirmNanos);
+    /// @param appends their number
+    void onAnswered(ShardLoop loop, int appends, PhaseTimes times);
+
+    /// {@return the tracer for writes}
+    Tracer tracer();
 
     /// Called after each successful sync, with its duration.
     void onSynced(ShardLoop loop, long nanos);

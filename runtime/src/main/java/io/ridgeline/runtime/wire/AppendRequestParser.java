@@ -4,6 +4,7 @@ import static io.ridgeline.api.v1.AppendRequest.CONDITIONS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.EVENTS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.PARTITION_KEY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TIMEOUT_MILLIS_FIELD_NUMBER;
+import static io.ridgeline.api.v1.AppendRequest.TRACEPARENT_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendStreamRequest.APPENDS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.StreamCondition.ANY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.StreamCondition.EXACT_VERSION_FIELD_NUMBER;
@@ -20,6 +21,8 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,6 +34,8 @@ public final class AppendRequestParser {
 
     /// The size of a condition without its names.
     private static final int CONDITION_BYTES = 32;
+
+    private static final int TRACEPARENT_BYTES_MAX = 128;
 
     private final AppendLimits limits;
     private final ProtoReader in;
@@ -103,6 +108,7 @@ public final class AppendRequestParser {
         List<StreamExpectation> expectations = List.of();
         List<NewEvent> read = new ArrayList<>(1);
         long timeoutMillis = 0;
+        String traceparent = "";
         for (int field = in.field(); field != 0; field = in.field()) {
             switch (field) {
                 case PARTITION_KEY_FIELD_NUMBER -> partitionKey = names.partitionKey();
@@ -132,10 +138,18 @@ public final class AppendRequestParser {
                     in.leave(outer);
                 }
                 case TIMEOUT_MILLIS_FIELD_NUMBER -> timeoutMillis = in.number();
+                case TRACEPARENT_FIELD_NUMBER -> traceparent = parseTraceparent();
                 default -> in.skip();
             }
         }
-        return toParsedAppend(partitionKey, expectations, read, timeoutMillis, bytes);
+        return toParsedAppend(partitionKey, expectations, read, timeoutMillis, traceparent, bytes);
+    }
+
+    private String parseTraceparent() {
+        ByteBuffer text = in.bytes();
+        return text.remaining() > TRACEPARENT_BYTES_MAX
+                ? ""
+                : StandardCharsets.US_ASCII.decode(text).toString();
     }
 
     private ParsedAppend toParsedAppend(
@@ -143,6 +157,7 @@ public final class AppendRequestParser {
             List<StreamExpectation> expectations,
             List<NewEvent> read,
             long timeoutMillis,
+            String traceparent,
             int bytes) {
         if (read.isEmpty()) {
             throw invalid("events", "is empty");
@@ -192,6 +207,7 @@ public final class AppendRequestParser {
                 conditions,
                 timeoutMillis == 0 ? limits.timeoutMillis() : timeoutMillis,
                 Math.max(bytes, transaction.lengthBytes()),
+                traceparent,
                 null);
     }
 

@@ -12,15 +12,17 @@ import org.jspecify.annotations.Nullable;
 /// @param conditions all of them must hold
 /// @param timeoutMillis the timeout of the client, or else the configured one
 /// @param bytes the memory that the append uses while it is queued
+/// @param traceparent the trace context; empty if there is none
 /// @param refusal the reason why the request is invalid; null if it is valid
 public record ParsedAppend(
         @Nullable Transaction transaction,
         List<AppendCondition> conditions,
         long timeoutMillis,
         int bytes,
+        String traceparent,
         @Nullable Refusal refusal) {
 
     static ParsedAppend refused(Refusal refusal, int bytes) {
-        return new ParsedAppend(null, List.of(), 0, bytes, refusal);
+        return new ParsedAppend(null, List.of(), 0, bytes, "", refusal);
     }
 }

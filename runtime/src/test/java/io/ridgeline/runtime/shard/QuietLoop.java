@@ -2,6 +2,8 @@ package io.ridgeline.runtime.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.opentelemetry.api.trace.Tracer;
+import io.opentelemetry.api.trace.TracerProvider;
 import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.Limits;
@@ -11,6 +13,7 @@ import io.ridgeline.engine.ShardSettings;
 import io.ridgeline.engine.Timings;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.trace.PhaseTimes;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -191,7 +194,12 @@ public final class QuietLoop {
         public void onTurn(ShardLoop loop, int appends, int bytes) {}
 
         @Override
-        public void onAnswered(ShardLoop loop, long queueNanos, long confirmNanos) {}
+        public void onAnswered(ShardLoop loop, int appends, PhaseTimes times) {}
+
+        @Override
+        public Tracer tracer() {
+            return TracerProvider.noop().get("");
+        }
 
         @Override
         public void onSynced(ShardLoop loop, long nanos) {}

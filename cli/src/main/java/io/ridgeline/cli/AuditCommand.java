@@ -1,0 +1,67 @@
+package io.ridgeline.cli;
+
+import io.ridgeline.api.v1.AuditRecord;
+import io.ridgeline.api.v1.ListAuditRecordsRequest;
+import io.ridgeline.client.RidgelineClient;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+@Command(name = "audit", description = "Print who has changed what, with the result.")
+final class AuditCommand extends MonitoringCommand {
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Only from this time on, such as 2026-12-24T18:00:00Z.")
+    Instant since = Instant.EPOCH;
+
+    @Option(names = "--before", paramLabel = "TIME", description = "Only before this time.")
+    Instant before = Instant.EPOCH;
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            description = "Only the operations of this user.")
+    String user = "";
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "Only the newest N records, up to 1000; default 100.")
+    int limit = 100;
+
+    @Override
+    void run(RidgelineClient client) {
+        if (limit < 1) {
+            throw new ParameterException(spec.commandLine(), "--limit must be at least 1");
+        }
+        ListAuditRecordsRequest request =
+                ListAuditRecordsRequest.newBuilder()
+                        .setSinceMillis(since.toEpochMilli())
+                        .setBeforeMillis(before.toEpochMilli())
+                        .setUser(user)
+                        .setLimit(limit)
+                        .build();
+        List<AuditRecord> all =
+                answered(client.monitoring().auditRecords(request)).values().stream()
+                        .flatMap(List::stream)
+                        .sorted(Comparator.comparingLong(AuditRecord::getTimeMillis))
+                        .toList();
+        List<AuditRecord> newest = all.subList(Math.max(0, all.size() - limit), all.size());
+        Table table = new Table("time", "user", "client", "node", "result", "operation", "request");
+        for (AuditRecord each : newest) {
+            table.row(
+                    Units.time(each.getTimeMillis()),
+                    each.getUser(),
+                    each.getClientAddress(),
+                    each.getNode(),
+                    each.getResult(),
+                    each.getOperation(),
+                    each.getRequest());
+        }
+        print(newest, table, "no audit records");
+    }
+}

@@ -1,0 +1,157 @@
+# Run with: promtool test rules alerts-test.yml
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+tests:
+  - interval: 1m
+    input_series: [{series: 'up{job="ridgeline"}', values: 1x4 0x9}]
+    alert_rule_test:
+      - {alertname: RidgelineNodeDown, eval_time: 5m, exp_alerts: []}
+      - alertname: RidgelineNodeDown
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: ridgeline, severity: warning}
+            exp_annotations: {summary: "Prometheus cannot scrape the node", runbook: "docs/operations.md#ridgelinenodedown"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_sample_timestamp_seconds', values: 0+60x4 240x9}]
+    alert_rule_test:
+      - {alertname: RidgelineMonitoringStale, eval_time: 6m, exp_alerts: []}
+      - alertname: RidgelineMonitoringStale
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: "The node has stopped sampling its state", runbook: "docs/operations.md#ridgelinemonitoringstale"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="DISK_STALLED"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineDiskStalled, eval_time: 4m, exp_alerts: []}
+      - alertname: RidgelineDiskStalled
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {code: DISK_STALLED, severity: critical}
+            exp_annotations: {summary: "A write to the disk does not return", runbook: "docs/operations.md#ridgelinediskstalled"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="DISK_SLOW"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineDiskSlow, eval_time: 6m, exp_alerts: []}
+      - alertname: RidgelineDiskSlow
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {code: DISK_SLOW, severity: warning}
+            exp_annotations: {summary: "The disk is slow, and so are some writes", runbook: "docs/operations.md#ridgelinediskslow"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="DISK_FILLING"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineDiskFilling, eval_time: 9m, exp_alerts: []}
+      - alertname: RidgelineDiskFilling
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {code: DISK_FILLING, severity: warning}
+            exp_annotations: {summary: "The disk will soon be full", runbook: "docs/operations.md#ridgelinediskfilling"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="PARTITION_STOPPED"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelinePartitionStopped, eval_time: 4m, exp_alerts: []}
+      - alertname: RidgelinePartitionStopped
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {code: PARTITION_STOPPED, severity: critical}
+            exp_annotations: {summary: "A replica has stopped", runbook: "docs/operations.md#ridgelinepartitionstopped"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="PARTITION_UNAVAILABLE"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelinePartitionUnavailable, eval_time: 4m, exp_alerts: []}
+      - alertname: RidgelinePartitionUnavailable
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {code: PARTITION_UNAVAILABLE, severity: critical}
+            exp_annotations: {summary: "Writes to some partitions fail", runbook: "docs/operations.md#ridgelinepartitionunavailable"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="STUCK_EVENTS"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineStuckEvents, eval_time: 4m, exp_alerts: []}
+      - alertname: RidgelineStuckEvents
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {code: STUCK_EVENTS, severity: critical}
+            exp_annotations: {summary: "Writes are ordered but not confirmed", runbook: "docs/operations.md#ridgelinestuckevents"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="NODE_UNREACHABLE"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineNodeUnreachable, eval_time: 6m, exp_alerts: []}
+      - alertname: RidgelineNodeUnreachable
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {code: NODE_UNREACHABLE, severity: warning}
+            exp_annotations: {summary: "The node has no connection to another member", runbook: "docs/operations.md#ridgelinenodeunreachable"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="QUORUM_REDUCED"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineQuorumReduced, eval_time: 5m, exp_alerts: []}
+      - alertname: RidgelineQuorumReduced
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {code: QUORUM_REDUCED, severity: warning}
+            exp_annotations: {summary: "Writes are stored on fewer disks than configured", runbook: "docs/operations.md#ridgelinequorumreduced"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="REPLICA_LAGGING"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineReplicaLagging, eval_time: 6m, exp_alerts: []}
+      - alertname: RidgelineReplicaLagging
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {code: REPLICA_LAGGING, severity: warning}
+            exp_annotations: {summary: "A replica does not catch up", runbook: "docs/operations.md#ridgelinereplicalagging"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="CONFIRMATION_GAP"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineConfirmationGap, eval_time: 5m, exp_alerts: []}
+      - alertname: RidgelineConfirmationGap
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {code: CONFIRMATION_GAP, severity: warning}
+            exp_annotations: {summary: "A follower waits for confirmations", runbook: "docs/operations.md#ridgelineconfirmationgap"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_subscriber_stalled_seconds{subscriber="billing"}', values: 0x4 61+60x9}]
+    alert_rule_test:
+      - {alertname: RidgelineSubscriberStalled, eval_time: 4m, exp_alerts: []}
+      - alertname: RidgelineSubscriberStalled
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {subscriber: billing, severity: warning}
+            exp_annotations: {summary: "A subscriber has stopped taking events", runbook: "docs/operations.md#ridgelinesubscriberstalled"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_subscriber_lag_events{subscriber="billing"}', values: 0x4 stale}]
+    alert_rule_test:
+      - {alertname: RidgelineSubscriberGone, eval_time: 9m, exp_alerts: []}
+      - alertname: RidgelineSubscriberGone
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {subscriber: billing, severity: warning}
+            exp_annotations: {summary: "A named subscriber has disconnected", runbook: "docs/operations.md#ridgelinesubscribergone"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="SLOW_READERS"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineSlowReaders, eval_time: 9m, exp_alerts: []}
+      - alertname: RidgelineSlowReaders
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {code: SLOW_READERS, severity: warning}
+            exp_annotations: {summary: "Slow readers hold much memory", runbook: "docs/operations.md#ridgelineslowreaders"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="CLOCK_OFFSET"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineClockOffset, eval_time: 9m, exp_alerts: []}
+      - alertname: RidgelineClockOffset
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {code: CLOCK_OFFSET, severity: warning}
+            exp_annotations: {summary: "The clock of the node is wrong", runbook: "docs/operations.md#ridgelineclockoffset"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_takeover_seconds_count{cause="failure"}', values: 0x4 32x14 64+32x9}]
+    alert_rule_test:
+      - {alertname: RidgelineFrequentTakeovers, eval_time: 19m, exp_alerts: []}
+      - alertname: RidgelineFrequentTakeovers
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: "Coordinators fail again and again", runbook: "docs/operations.md#ridgelinefrequenttakeovers"}

@@ -1,0 +1,77 @@
+package io.ridgeline.runtime.service;
+
+import io.grpc.stub.StreamObserver;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.GetDiagnosticsResponse;
+import io.ridgeline.api.v1.ListSubscribersRequest;
+import io.ridgeline.api.v1.ListSubscribersResponse;
+import io.ridgeline.api.v1.NodeDetails;
+import io.ridgeline.api.v1.Subscriber;
+import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.observe.Diagnostics;
+import io.ridgeline.runtime.observe.NodeMonitor;
+import io.ridgeline.runtime.read.SubscriberProgress;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import jakarta.inject.Singleton;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// The methods of the admin API that show the state of the node.
+@Singleton
+final class MonitoringCalls {
+    private static final int PAGE_BYTES_MAX = 512 << 10;
+
+    private final Node node;
+    private final NodeMonitor monitor;
+    private final Diagnostics diagnostics;
+
+    MonitoringCalls(Node node, NodeMonitor monitor, Diagnostics diagnostics) {
+        this.node = node;
+        this.monitor = monitor;
+        this.diagnostics = diagnostics;
+    }
+
+    /// Answers a call on a thread that may block.
+    static <R> void answer(StreamObserver<R> observer, Supplier<R> response) {
+        Thread.startVirtualThread(() -> {
+            try {
+                observer.onNext(response.get());
+                observer.onCompleted();
+            } catch (RefusedException e) {
+                observer.onError(e.refusal().toException());
+            } catch (RuntimeException e) {
+                observer.onError(
+                        Refusal.of(ErrorCode.INTERNAL, "internal error: " + e).toException());
+            }
+        });
+    }
+
+    NodeDetails details() {
+        return monitor.details().orElseThrow(() -> new RefusedException(Refusal.starting()));
+    }
+
+    ListSubscribersResponse subscribers(ListSubscribersRequest request) {
+        List<SubscriberProgress> remaining =
+                node.reads().subscribers().stream()
+                        .filter(each -> each.number() >= request.getPageToken())
+                        .sorted(Comparator.comparingLong(SubscriberProgress::number))
+                        .toList();
+        ListSubscribersResponse.Builder page = ListSubscribersResponse.newBuilder();
+        int bytes = 0;
+        for (SubscriberProgress each : remaining) {
+            if (bytes >= PAGE_BYTES_MAX) {
+                return page.setNextPageToken(each.number()).build();
+            }
+            Subscriber subscriber = each.describe(node.configuration().node());
+            bytes += subscriber.getSerializedSize();
+            page.addSubscribers(subscriber);
+        }
+        return page.build();
+    }
+
+    GetDiagnosticsResponse diagnostics() {
+        return GetDiagnosticsResponse.newBuilder().putAllFiles(diagnostics.collect()).build();
+    }
+}

@@ -1,0 +1,50 @@
+package io.ridgeline.runtime.trace;
+
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.codec.ByteReader;
+import io.ridgeline.spi.codec.ByteWriter;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Transaction;
+import java.nio.ByteBuffer;
+import java.util.UUID;
+
+/// The trace context of a write. It travels to other nodes just ahead of the write, in a message of
+/// its own, so that neither the engine nor the log has to carry it (decision 26).
+///
+/// Layout: u8 `0x54`, u32 partition, string partition key, event id, string traceparent.
+///
+/// @param eventId the id of the first event, by which a node recognises the write in its log
+/// @param traceparent the parent span, as in W3C Trace Context
+public record TracedWrite(
+        PartitionId partition, String partitionKey, UUID eventId, String traceparent) {
+    /// The first byte of the message.
+    public static final int KIND = 0x54;
+
+    /// {@return the context of a client's transaction}
+    public static TracedWrite of(
+            PartitionId partition, Transaction transaction, String traceparent) {
+        Events events = transaction.events();
+        events.next();
+        return new TracedWrite(partition, transaction.partitionKey(), events.id(), traceparent);
+    }
+
+    /// {@return the context in a message}
+    public static TracedWrite decode(ByteBuffer message) {
+        ByteReader in = new ByteReader(message);
+        in.skip(1);
+        return new TracedWrite(new PartitionId(in.u32()), in.string(), in.uuid(), in.string());
+    }
+
+    /// {@return the message for the next node}
+    ///
+    /// @param parent the span of this node
+    public ByteBuffer encode(WriteSpan parent) {
+        ByteWriter out = new ByteWriter(128);
+        out.u8(KIND);
+        out.u32(partition.value());
+        out.string(partitionKey);
+        out.uuid(eventId);
+        out.string(parent.traceparent());
+        return out.finish();
+    }
+}
