@@ -42,7 +42,7 @@ final class HealthCommand extends MonitoringCommand {
                     .line(
                             answers.failures().isEmpty()
                                     ? terminal().outStyle().good("no problems found")
-                                    : "check these nodes, which do not answer: "
+                                    : "these nodes do not answer, so check their processes, disks and addresses: "
                                             + String.join(", ", answers.failures().keySet()));
         }
         terminal().line("");

@@ -21,8 +21,7 @@ import picocli.CommandLine.ParentCommand;
 
 @Command(
         name = "status",
-        description = "Print the state of a node, and of the cluster as it sees it.",
-        footer = {"", "For latencies, disks and subscribers, see 'ridgeline health'."})
+        description = "Print the state of a node, and of the cluster as it sees it.")
 final class StatusCommand implements Callable<Integer> {
     private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
 
@@ -138,6 +137,10 @@ final class StatusCommand implements Callable<Integer> {
         partitions.lines(style).forEach(terminal::line);
         terminal.line("%,d events in %,d partitions".formatted(events, status.partitions().size()));
         print(findings, terminal);
+        if (terminal.outIsTerminal()) {
+            terminal.line(
+                    style.dim("For latencies, disks and subscribers, run 'ridgeline health'."));
+        }
     }
 
     /// Describes the protocol version in use, and the range that the member supports.

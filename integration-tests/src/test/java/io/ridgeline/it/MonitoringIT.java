@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.grpc.StatusRuntimeException;
+import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetNodeDetailsRequest;
 import io.ridgeline.api.v1.HealthFinding;
 import io.ridgeline.api.v1.NodeDetails;
@@ -43,6 +44,7 @@ import org.assertj.core.groups.Tuple;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,12 +96,18 @@ class MonitoringIT {
         receiver.close();
     }
 
+    @AfterEach
+    void noNodeHasAnInternalError() {
+        assertThat(cluster.logs()).doesNotContain("internal error");
+    }
+
     @BeforeEach
     void coordinateOnTheFirstNode() {
         eventually(() -> {
             assertThat(client.operations().health().findings()).isEmpty();
             IntStream.range(0, PARTITIONS)
                     .forEach(partition -> client.operations().transfer(partition, "n1"));
+            assertThat(cluster.coordinators(2).values()).containsOnly(1);
         });
     }
 
@@ -156,7 +164,11 @@ class MonitoringIT {
     @Test
     void aNodeReportsItsStalledDiskAndTheOthersReportTheTakeover() {
         try (SlowDisk _ = new SlowDisk(FOLDER, cluster.node(1), Duration.ofMinutes(5))) {
-            CompletableFuture<?> _ = client.append("stalled").event("Seen", "{}").sendAsync();
+            // Through n2, because a direct append may block the thread of the connection (decision
+            // 7).
+            var _ =
+                    EventStoreGrpc.newFutureStub(cluster.node(2).channel())
+                            .append(Requests.append(Requests.event("stalled", "Seen", "{}")));
             awaitFinding(1, "DISK_STALLED");
             eventually(() ->
                     assertThat(cli().lines("partition", "list"))
@@ -267,7 +279,7 @@ class MonitoringIT {
 
     @Test
     void aTraceFollowsAForwardedWriteToAllReplicas() {
-        eventually(() -> assertThat(cluster.coordinators(2).values()).containsOnly(1));
+
         String trace = "a".repeat(32);
         cluster.node(2)
                 .events()

@@ -25,7 +25,6 @@ final class LatencyHistogram {
     LatencyHistogram(String name, Timer.Builder builder, MeterRegistry registry) {
         this.name = name;
         timer = builder.serviceLevelObjectives(bounds()).register(registry);
-        samples.add(timer.takeSnapshot());
     }
 
     /// {@return the upper bounds of the buckets: three per decade, from 10 µs to 50 s}
@@ -45,9 +44,10 @@ final class LatencyHistogram {
         if (samples.size() > RECENT_INTERVALS) {
             samples.removeFirst();
         }
-        HistogramSnapshot old = samples.getFirst();
+
         HistogramSnapshot now = timer.takeSnapshot();
         samples.addLast(now);
+        HistogramSnapshot old = samples.getFirst();
         Latency.Builder latency =
                 Latency.newBuilder()
                         .setName(name)
@@ -65,7 +65,8 @@ final class LatencyHistogram {
 
     /// Interpolates like `histogram_quantile` of Prometheus, whose buckets are cumulative.
     private static double quantile(double quantile, HistogramSnapshot old, HistogramSnapshot now) {
-        int buckets = now.histogramCounts().length;
+        // There are no buckets until Quarkus has attached the Prometheus registry.
+        int buckets = Math.min(old.histogramCounts().length, now.histogramCounts().length);
         IntToDoubleFunction countUpTo =
                 i ->
                         i < 0
