@@ -31,6 +31,7 @@ import io.restassured.specification.RequestSpecification;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.AdminGrpc.AdminBlockingStub;
 import io.ridgeline.api.v1.AppendRequest;
+import io.ridgeline.api.v1.AuditRecord;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc.EventStoreBlockingStub;
 import io.ridgeline.api.v1.ExportReplicaRequest;
@@ -38,6 +39,7 @@ import io.ridgeline.api.v1.FinishUpgradeRequest;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.GetRoutingRequest;
 import io.ridgeline.api.v1.GetStatusRequest;
+import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
@@ -53,6 +55,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Subscription;
+import io.ridgeline.it.events.GrpcError;
 import io.ridgeline.it.process.Certificates;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.CodeBlock;
@@ -611,5 +614,20 @@ class AccessIT {
                 cli.command("status").with("RIDGELINE_TOKEN", admin).with("RIDGELINE_CA", ca).run();
         assertThat(good.exit()).as(good.err()).isZero();
         assertThat(good.out()).contains("ready").doesNotContain("warning");
+    }
+
+    @Test
+    void onlyOperatorsSeeTheAuditRecordsWhichNameTheUser() {
+        String reader = addUser("curious", "--role", "reader");
+        AdminBlockingStub operator = admin(addUser("on-call", "--role", "operator"));
+        operator.finishUpgrade(FinishUpgradeRequest.getDefaultInstance());
+
+        ListAuditRecordsRequest own =
+                ListAuditRecordsRequest.newBuilder().setUser("on-call").build();
+        assertThat(operator.listAuditRecords(own).getRecordsList())
+                .extracting(AuditRecord::getOperation)
+                .containsExactly("FinishUpgrade");
+        assertThat(GrpcError.by(() -> admin(reader).listAuditRecords(own)).code())
+                .isEqualTo("PERMISSION_DENIED");
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HealthApiTest {
 
     @ParameterizedTest
-    @CsvSource({"live,buckets", "ready,coordinated", "started,recovered", "well,partitions"})
+    @CsvSource({"live,buckets", "ready,coordinated", "started,recovered", "well,findings"})
     void theManagementPortServesHealthChecks(String probe, String check) {
         given().port(TestNode.managementPort())
                 .get("/q/health/" + probe)
