@@ -2,7 +2,6 @@ package io.ridgeline.cli.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -11,6 +10,9 @@ import java.util.List;
 
 /// Formats messages of the API like all other output: unlike in protobuf's own JSON, 64-bit
 /// integers are numbers.
+///
+/// Protobuf reads their fields by reflection, so `reflect-config.json` must list them for native
+/// executables.
 public final class MessageJson {
     private MessageJson() {}
 
@@ -18,11 +20,7 @@ public final class MessageJson {
     public static String of(Message message) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = JsonText.FACTORY.createGenerator(text)) {
-            // Generated classes would need reflection, which native executables lack.
-            writeObject(
-                    json,
-                    DynamicMessage.parseFrom(
-                            message.getDescriptorForType(), message.toByteString()));
+            writeObject(json, message);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

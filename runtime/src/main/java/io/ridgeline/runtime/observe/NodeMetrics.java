@@ -245,7 +245,10 @@ public final class NodeMetrics implements ShardLoopListener {
     }
 
     private Counter count(String kind) {
-        return registry.counter("ridgeline.engine.events", "kind", kind);
+        return Counter.builder("ridgeline.engine.events")
+                .description("Changes of state and refusals in the engine")
+                .tag("kind", kind)
+                .register(registry);
     }
 
     @Override
