@@ -19,6 +19,10 @@
     </dependency>
     <dependency>
       <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-storage-file</artifactId>
     </dependency>
     <dependency>

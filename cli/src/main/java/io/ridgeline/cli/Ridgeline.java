@@ -22,6 +22,7 @@ import picocli.CommandLine.Spec;
             ImportCommand.class,
             ReadCommand.class,
             GetCommand.class,
+            StreamsCommand.class,
             SubscribeCommand.class,
             StatusCommand.class,
             HealthCommand.class,

@@ -200,6 +200,15 @@ public final class ClusterHealth {
         return reports.getOrDefault(partition, Collections.emptySortedMap());
     }
 
+    /// {@return the place of the last confirmed event of a partition; empty without a coordinator}
+    ///
+    /// @param partition its number
+    public Optional<Position.Place> watermark(int partition) {
+        return coordinator(partition)
+                .map(report ->
+                        new Position.Place(report.getLog().getHistory(), report.getWatermark()));
+    }
+
     /// {@return the partitions that accept no writes}
     List<Integer> unavailable() {
         return reports.keySet().stream().filter(partition -> !isAvailable(partition)).toList();

@@ -12,6 +12,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.GetStatusResponse;
+import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.client.internal.AppendDispatcher;
 import io.ridgeline.client.internal.AppendQueue;
 import io.ridgeline.client.internal.ClientOptions;
@@ -29,7 +30,9 @@ import io.ridgeline.client.internal.Nodes;
 import io.ridgeline.client.internal.ServerAddress;
 import io.ridgeline.client.internal.SessionPosition;
 import io.ridgeline.client.internal.UnaryCalls;
+import io.ridgeline.client.internal.Utf8;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -229,6 +232,28 @@ public final class RidgelineClient implements AutoCloseable {
                 });
     }
 
+    /// Lists streams, page by page. Needs the role `operator` or `admin`.
+    ///
+    /// The pages contain each stream once; one that is created meanwhile may be missing. All pages
+    /// together read all logs, whatever the prefix, so this suits tools rather than applications.
+    ///
+    /// @param prefix the beginning of their names; empty for all
+    /// @param pageToken [StreamPage#nextPageToken] of the previous page; empty for the first one
+    /// @param limit the maximum number of streams in the page, 1 to 1,000
+    public StreamPage streams(String prefix, String pageToken, int limit) {
+        ListStreamsRequest request =
+                ListStreamsRequest.newBuilder()
+                        .setPrefix(Utf8.checked(prefix))
+                        .setPageToken(pageToken)
+                        .setLimit(limit)
+                        .build();
+        if (nodes.map().partitions().isEmpty()) {
+            // Learns the other nodes, in case a replica of this one cannot be read.
+            partitions();
+        }
+        return StreamPage.of(await(unaryCalls.askAny(AdminGrpc.getListStreamsMethod(), request)));
+    }
+
     /// {@return the numbers of all partitions of the cluster}
     public SortedSet<Integer> partitions() {
         return await(refresher.fetch().thenApply(ClusterMap::partitions));
@@ -308,6 +333,7 @@ public final class RidgelineClient implements AutoCloseable {
         private String userAgent = "ridgeline-java";
         private boolean tls;
         private @Nullable Path authority;
+        private List<X509Certificate> trusted = List.of();
         private @Nullable Path certificate;
         private @Nullable Path key;
         private @Nullable Supplier<String> token;
@@ -386,6 +412,15 @@ public final class RidgelineClient implements AutoCloseable {
             return tls();
         }
 
+        /// Encrypts connections to servers with certificates of some authorities. A file of
+        /// [#tls(Path)] has priority.
+        ///
+        /// @param authorities their certificates; none for those that the JVM trusts
+        public Builder tls(List<X509Certificate> authorities) {
+            trusted = List.copyOf(authorities);
+            return tls();
+        }
+
         /// Encrypts connections, and logs in with a client certificate.
         ///
         /// @param certificateFile the certificate and the intermediate ones, in PEM
@@ -436,7 +471,8 @@ public final class RidgelineClient implements AutoCloseable {
                             inFlightCountMax,
                             rebalancing,
                             userAgent,
-                            ConnectionSecurity.of(tls, authority, certificate, key, token)));
+                            ConnectionSecurity.of(
+                                    tls, authority, trusted, certificate, key, token)));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.restassured.RestAssured;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.events.StoredEvents;
+import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.CodeBlock;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Node;
@@ -81,6 +82,9 @@ class PostgresIT {
         try (Node postgres = Node.on(folder.resolve("data-postgres")).start()) {
             shell(folder, postgres, "sh import-events");
             assertThat(StoredEvents.of(postgres.events()).size()).isEqualTo(before.size());
+            assertThat(new Cli(folder, postgres.port()).lines("streams"))
+                    .extracting(stream -> stream.get("events").asInt())
+                    .containsExactlyInAnyOrder(8, 7, 7, 7, 7, 7, 7);
             requireVisibleToSql(
                     TestDatabase.with(
                             admin,

@@ -106,6 +106,9 @@ class SpreadClusterIT {
                             .hasToString("\"NOT_FOUND\"");
                     readWithTheClient(node);
                 }
+                assertThat(cli(cluster.node(1)).lines("streams", "--prefix", "s-"))
+                        .extracting(stream -> stream.get("stream").asText())
+                        .containsExactlyInAnyOrderElementsOf(Set.copyOf(streamOfId.values()));
                 Set<Integer> filled = new TreeSet<>();
                 cli(cluster.node(1))
                         .lines("read", "--all")

@@ -62,6 +62,9 @@ public final class NodeApplication implements QuarkusApplication {
                             + ":"
                             + port
                             + (isEncrypted ? " (gRPC with TLS)" : " (gRPC)"));
+            if (node.configuration().values().console().enabled()) {
+                System.out.println("  console      " + management + "/console/");
+            }
             System.out.println("  health       " + management + "/q/health");
             System.out.println("  metrics      " + management + "/q/metrics");
             System.out.println("  data         " + data);

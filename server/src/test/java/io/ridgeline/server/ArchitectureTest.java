@@ -121,6 +121,19 @@ class ArchitectureTest {
                     .dependOnClassesThat()
                     .resideInAnyPackage(PLUGINS);
 
+    /// Everything else goes through the client, so that the nodes check roles and keep audit
+    /// records.
+    @ArchTest
+    static final ArchRule theConsoleUsesTheRuntimeOnlyForLoginsAndConfiguration =
+            classes()
+                    .that()
+                    .resideInAPackage("io.ridgeline.runtime..")
+                    .and()
+                    .resideOutsideOfPackages("..access", "..config", "..node")
+                    .should()
+                    .onlyHaveDependentClassesThat()
+                    .resideOutsideOfPackage("io.ridgeline.console..");
+
     @ArchTest
     static final ArchRule nothingDependsOnTheServer =
             noClasses()

@@ -12,6 +12,7 @@ import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RecoveryPlan;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.StreamPage;
 import io.ridgeline.client.StreamVersions;
 import io.ridgeline.client.Tag;
 import io.ridgeline.client.UpgradeStatus;
@@ -121,6 +122,18 @@ public final class JsonLines {
             json.writeEndObject();
         }
         json.writeEndArray();
+    }
+
+    /// Prints the summary of a stream.
+    public void stream(StreamPage.Summary stream) {
+        object(() -> {
+            json.writeStringField("stream", stream.stream());
+            json.writeStringField("partitionKey", stream.partitionKey());
+            json.writeNumberField("partition", stream.partition());
+            json.writeNumberField("lastVersion", stream.lastVersion());
+            json.writeNumberField("events", stream.events());
+            json.writeStringField("lastChange", stream.lastChange().toString());
+        });
     }
 
     /// Prints an event.

@@ -13,6 +13,8 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +35,8 @@ public final class ConnectionSecurity {
     /// Loads the files.
     ///
     /// @param tls whether to encrypt connections
-    /// @param authority the certificates that servers are verified with; null for those of the JVM
+    /// @param authority the certificates that servers are verified with; null for `trusted`
+    /// @param trusted the same without a file; empty for those of the JVM
     /// @param certificate the client's own certificate; null without one
     /// @param key its private key
     /// @param token returns the token for each call; null without one
@@ -41,6 +44,7 @@ public final class ConnectionSecurity {
     public static ConnectionSecurity of(
             boolean tls,
             @Nullable Path authority,
+            List<X509Certificate> trusted,
             @Nullable Path certificate,
             @Nullable Path key,
             @Nullable Supplier<String> token) {
@@ -51,6 +55,8 @@ public final class ConnectionSecurity {
         try {
             if (authority != null) {
                 builder.trustManager(requireFile(authority).toFile());
+            } else if (!trusted.isEmpty()) {
+                builder.trustManager(trusted);
             }
             if (certificate != null && key != null) {
                 builder.keyManager(requireFile(certificate).toFile(), requireFile(key).toFile());

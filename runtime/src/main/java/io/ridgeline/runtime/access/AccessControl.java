@@ -7,7 +7,9 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.security.auth.x500.X500Principal;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,10 @@ public final class AccessControl {
     private final @Nullable JwtVerifier jwt;
     private final DeniedCalls denied = new DeniedCalls(System::nanoTime, LOG::warn);
     private final List<String> warnings;
+    private final boolean acceptsCertificates;
+    private final boolean acceptsDelegation;
     private volatile @Nullable UserFile users;
+    private volatile Supplier<Optional<DelegatedLogins>> delegatedLogins = Optional::empty;
 
     // Used by the thread that refreshes.
 
@@ -41,6 +46,8 @@ public final class AccessControl {
                         .map(keys -> new JwtVerifier(config.auth().jwt(), keys))
                         .orElse(null);
         warnings = warnings(config, isEnabled());
+        acceptsCertificates = config.tls().clientCa().isPresent();
+        acceptsDelegation = acceptsCertificates && config.console().enabled();
     }
 
     /// Creates the access control of a node, and logs its warnings.
@@ -112,6 +119,13 @@ public final class AccessControl {
         denied.add(caller, reason);
     }
 
+    /// Sets the verifier of logins that members vouch for.
+    ///
+    /// @param source returns none while the node starts
+    public void setDelegatedLogins(Supplier<Optional<DelegatedLogins>> source) {
+        delegatedLogins = source;
+    }
+
     /// Finds the user with the given credentials.
     public Authentication authenticate(Credentials credentials) {
         if (!isEnabled()) {
@@ -122,11 +136,17 @@ public final class AccessControl {
             return authenticate(token);
         }
         X500Principal certificate = credentials.certificate();
-        if (certificate == null) {
+        // Without ridgeline.tls.client-ca, the management port would trust the authorities of the
+        // JVM.
+        if (certificate == null || !acceptsCertificates) {
             return new Authentication.Denied(
                     "the call has no token; send one in the header \"authorization: Bearer TOKEN\""
                             + " (command line: RIDGELINE_TOKEN)");
         }
+        return authenticate(certificate);
+    }
+
+    private Authentication authenticate(X500Principal certificate) {
         UserFile known = users;
         User user = known == null ? null : known.withCertificate(certificate);
         return user == null
@@ -135,6 +155,15 @@ public final class AccessControl {
     }
 
     private Authentication authenticate(String token) {
+        if (acceptsDelegation && token.startsWith(DelegatedLogins.PREFIX)) {
+            return delegatedLogins
+                    .get()
+                    .flatMap(logins -> logins.verify(token))
+                    .map(this::authenticate)
+                    .orElseGet(() ->
+                            new Authentication.Denied(
+                                    "no known member vouches for this login; check the clocks of the nodes, or use a token"));
+        }
         if (jwt != null && token.contains(JWT_SEPARATOR)) {
             return jwt.verify(token);
         }

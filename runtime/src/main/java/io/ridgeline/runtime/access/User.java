@@ -18,7 +18,8 @@ public record User(String name, Set<Role> roles, List<String> streamPrefixes) {
         streamPrefixes = List.copyOf(streamPrefixes);
     }
 
-    boolean has(Permission permission) {
+    /// {@return whether a role of the user has a permission}
+    public boolean has(Permission permission) {
         return roles.stream().anyMatch(role -> role.has(permission));
     }
 

@@ -4,6 +4,7 @@ import io.quarkus.runtime.configuration.MemorySize;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithDefault;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /// The configuration of a node. Sources with rising priority: `conf/ridgeline.properties`,
@@ -93,6 +94,9 @@ public interface RidgelineConfig {
 
     /// Authentication of clients. It is enabled as soon as a source of users is configured.
     Auth auth();
+
+    /// The web console on the management port.
+    Console console();
 
     /// Limits for requests and for what the node stores for clients.
     Limits limits();
@@ -197,6 +201,23 @@ public interface RidgelineConfig {
         /// The time before the first pass over the data, and between two passes; 1 s to 365 days.
         @WithDefault("1h")
         Duration pause();
+    }
+
+    /// The web console.
+    interface Console {
+        /// Whether this node serves the console, and accepts certificate logins from the consoles
+        /// of other nodes.
+        @WithDefault("true")
+        boolean enabled();
+
+        /// Further host names at which browsers may open the console while authentication is off,
+        /// separated by commas. IP addresses, `localhost` and the advertised host always work.
+        Optional<List<String>> hosts();
+
+        /// The file with the certificates, in PEM, of the authorities that issue the certificates
+        /// of the nodes. Not needed if the JVM trusts them, or if they are part of
+        /// `ridgeline.tls.certificate`.
+        Optional<String> ca();
     }
 
     /// Authentication.

@@ -77,6 +77,7 @@ final class NodeStartup {
     private final MemoryBudget memory;
     private final Topology topology;
     private final Transport transport;
+    private final Optional<Credentials> credentials;
     private final QuorumPolicy quorum;
 
     /// @param onOpened called for each partition of clients, before its loop starts
@@ -98,7 +99,7 @@ final class NodeStartup {
                         .create(QuorumPolicyProvider::create);
         SelectedProvider<TransportProvider> transports =
                 configuration.provider(ProviderKind.TRANSPORT, TransportProvider.class);
-        Optional<Credentials> credentials = transports.create(TransportProvider::credentials);
+        credentials = transports.create(TransportProvider::credentials);
         topology =
                 interruptedBySignals(() ->
                         configuration
@@ -206,6 +207,7 @@ final class NodeStartup {
                 storage,
                 topology,
                 transport,
+                credentials,
                 peers,
                 dispatcher,
                 loops,

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.node;
 
+import io.ridgeline.runtime.access.DelegatedLogins;
 import io.ridgeline.runtime.cluster.ClockOffsets;
 import io.ridgeline.runtime.cluster.Peers;
 import io.ridgeline.runtime.layout.LayoutService;
@@ -14,8 +15,10 @@ import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.topology.Member;
 import io.ridgeline.spi.topology.Topology;
+import io.ridgeline.spi.transport.Credentials;
 import io.ridgeline.spi.transport.Transport;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +33,7 @@ public final class RunningNode {
     private final EventStorage storage;
     private final Topology topology;
     private final Transport transport;
+    private final DelegatedLogins delegatedLogins;
     private final Peers peers;
     private final PeerMessageDispatcher dispatcher;
     private final List<ShardLoop> loops;
@@ -41,6 +45,7 @@ public final class RunningNode {
             EventStorage storage,
             Topology topology,
             Transport transport,
+            Optional<Credentials> credentials,
             Peers peers,
             PeerMessageDispatcher dispatcher,
             List<ShardLoop> loops,
@@ -57,11 +62,24 @@ public final class RunningNode {
         this.partitions = partitions;
         // Every call needs it as text.
         clusterId = partitions.clusterId().toString();
+        delegatedLogins =
+                new DelegatedLogins(
+                        clusterId,
+                        credentials.orElse(null),
+                        identity ->
+                                members().stream()
+                                        .anyMatch(each -> each.identity().equals(identity)),
+                        InstantSource.system());
     }
 
     /// {@return the id of the cluster, a UUID}
     public String clusterId() {
         return clusterId;
+    }
+
+    /// {@return the tokens with which members vouch for client certificates}
+    public DelegatedLogins delegatedLogins() {
+        return delegatedLogins;
     }
 
     /// {@return all partitions of the cluster}

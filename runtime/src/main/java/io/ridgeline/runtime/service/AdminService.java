@@ -22,6 +22,8 @@ import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.Layout;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.api.v1.ListAuditRecordsResponse;
+import io.ridgeline.api.v1.ListStreamsRequest;
+import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.ListSubscribersRequest;
 import io.ridgeline.api.v1.ListSubscribersResponse;
 import io.ridgeline.api.v1.MemberStatus;
@@ -73,6 +75,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     private final MonitoringCalls monitoring;
     private final AuditLog audit;
     private final VerifyReplicaCalls verifications = new VerifyReplicaCalls();
+    private final ListStreamsCalls streamListings = new ListStreamsCalls();
 
     AdminService(Node node, AccessControl access, MonitoringCalls monitoring, AuditLog audit) {
         this.monitoring = monitoring;
@@ -153,6 +156,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
                 node.running(),
                 request,
                 audit.ifChanged(request, response -> response.getRepairedEntries() > 0, observer));
+    }
+
+    @Override
+    public void listStreams(
+            ListStreamsRequest request, StreamObserver<ListStreamsResponse> observer) {
+        streamListings.start(node.running(), request, observer);
     }
 
     @Override

@@ -26,7 +26,9 @@ final class ManagementAccess {
 
     void protect(@Observes ManagementInterface management) {
         if (access.isEnabled()) {
-            management.router().route().order(Integer.MIN_VALUE).handler(this::check);
+            // Only the console comes first: its login page is public, and it checks the rest
+            // itself.
+            management.router().route().order(Integer.MIN_VALUE + 1).handler(this::check);
         }
     }
 

@@ -10,6 +10,7 @@ import io.ridgeline.runtime.audit.AuditLog;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.memory.MemoryBudget;
 import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.node.RunningNode;
 import io.ridgeline.runtime.observe.Diagnostics;
 import io.ridgeline.runtime.observe.NodeMetrics;
 import io.ridgeline.runtime.observe.NodeMonitor;
@@ -17,6 +18,7 @@ import io.smallrye.config.SmallRyeConfig;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
+import java.util.Optional;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jboss.logging.Logger;
 
@@ -67,8 +69,15 @@ final class NodeBeans {
     }
 
     void onStart(
-            @Observes StartupEvent event, Node node, NodeMonitor monitor, Diagnostics diagnostics) {
+            @Observes StartupEvent event,
+            Node node,
+            NodeMonitor monitor,
+            Diagnostics diagnostics,
+            AccessControl access) {
         diagnostics.start();
+
+        access.setDelegatedLogins(
+                () -> Optional.ofNullable(node.running()).map(RunningNode::delegatedLogins));
         node.start();
         monitor.start();
         // Uses another thread, since that of the transport may report the failure.

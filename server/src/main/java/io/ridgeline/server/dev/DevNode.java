@@ -75,6 +75,14 @@ record DevNode(
         return new DevNode(name, folder, port, managementPort, clusterPort, other);
     }
 
+    boolean hasConsole() {
+        String key = "ridgeline.console.enabled";
+        return !System.getenv()
+                        .getOrDefault(NodeConfiguration.environmentVariable(key), "")
+                        .equals("false")
+                && !"false".equals(userSettings.get(key));
+    }
+
     Path data() {
         return folder.resolve("data");
     }

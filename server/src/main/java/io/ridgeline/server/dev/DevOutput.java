@@ -55,6 +55,15 @@ final class DevOutput {
                     "localhost:" + node.clusterPort(),
                     node.log());
         }
+        DevNode first = nodes.getFirst().node();
+        if (first.hasConsole()) {
+            System.out.printf(
+                    "%nConsole: %s://localhost:%d/console/%n",
+                    first.userSettings().containsKey("ridgeline.tls.certificate")
+                            ? "https"
+                            : "http",
+                    first.managementPort());
+        }
         List<String> servers =
                 nodes.stream().map(each -> "localhost:" + each.node().port()).toList();
         System.out.printf(

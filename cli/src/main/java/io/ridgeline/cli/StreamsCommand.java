@@ -1,0 +1,105 @@
+package io.ridgeline.cli;
+
+import io.ridgeline.cli.json.JsonLines;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.StreamPage;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "streams",
+        description = "List streams, with their last versions.",
+        footer = {
+            "",
+            "The list is ordered by partition, then by age. A complete one reads all logs, whatever the prefix."
+        })
+final class StreamsCommand implements Callable<Integer> {
+    private static final int PAGE_STREAMS = 1_000;
+
+    @ParentCommand Ridgeline ridgeline;
+    @Spec CommandSpec spec;
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            description = "Only streams whose names begin with this.")
+    String prefix = "";
+
+    @Option(names = "--limit", paramLabel = "N", description = "At most this number of streams.")
+    long limit = Long.MAX_VALUE;
+
+    @Option(
+            names = "--page-token",
+            paramLabel = "TOKEN",
+            description = "Continue a list that --limit has ended.")
+    String pageToken = "";
+
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    StreamsCommand() {}
+
+    @Override
+    public Integer call() {
+        if (limit < 1) {
+            throw new ParameterException(spec.commandLine(), "--limit must be at least 1");
+        }
+        Terminal terminal = ridgeline.terminal();
+        List<StreamPage.Summary> unprinted = new ArrayList<>();
+        String token = pageToken;
+        long left = limit;
+        try (RidgelineClient client = server.connect(terminal)) {
+            do {
+                StreamPage page = client.streams(prefix, token, (int) Math.min(left, PAGE_STREAMS));
+                token = page.nextPageToken();
+                left -= page.streams().size();
+                unprinted.addAll(page.streams());
+                // Short pages share a table.
+                if (common.json || unprinted.size() >= PAGE_STREAMS) {
+                    print(terminal, unprinted);
+                    unprinted.clear();
+                }
+            } while (left > 0 && !token.isEmpty());
+        }
+        print(terminal, unprinted);
+        if (!token.isEmpty()) {
+            terminal.err().println("continue with --page-token " + token);
+        } else if (left == limit && !common.json) {
+            terminal.line("no streams");
+        }
+        return 0;
+    }
+
+    private void print(Terminal terminal, List<StreamPage.Summary> streams) {
+        if (common.json) {
+            JsonLines lines = new JsonLines(terminal.out());
+            streams.forEach(lines::stream);
+            lines.flush();
+        } else if (!streams.isEmpty()) {
+            Table table = new Table("stream", "partition", "last version", "events", "last change");
+            for (StreamPage.Summary each : streams) {
+                String name =
+                        each.partitionKey().equals(each.stream())
+                                ? each.stream()
+                                : "%s (key %s)".formatted(each.stream(), each.partitionKey());
+                table.row(
+                        name.replaceAll("\\p{Cc}", "?"),
+                        each.partition(),
+                        each.lastVersion(),
+                        "%,d".formatted(each.events()),
+                        each.lastChange().truncatedTo(ChronoUnit.SECONDS));
+            }
+            table.lines(terminal.outStyle()).forEach(terminal::line);
+        }
+        terminal.flush();
+    }
+}

@@ -1,0 +1,50 @@
+package io.ridgeline.client;
+
+import io.ridgeline.api.v1.ListStreamsResponse;
+import io.ridgeline.api.v1.StreamSummary;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/// A page of the list of streams, by partition and then by age.
+///
+/// @param streams can be fewer than requested, or none, even if more pages follow
+/// @param nextPageToken the token for the next page; empty on the last one
+public record StreamPage(List<Summary> streams, String nextPageToken) {
+    /// Copies the list.
+    public StreamPage {
+        streams = List.copyOf(streams);
+    }
+
+    /// The confirmed events of a stream, as the answering node knows them.
+    ///
+    /// @param stream its name
+    /// @param partitionKey its name, unless the writer chose another key
+    /// @param partition the number of its partition
+    /// @param lastVersion the version of its last event
+    /// @param events the number of its events, including skipped ones
+    /// @param lastChange the [RecordedEvent#created] time of its last event
+    public record Summary(
+            String stream,
+            String partitionKey,
+            int partition,
+            long lastVersion,
+            long events,
+            Instant lastChange) {}
+
+    static StreamPage of(ListStreamsResponse page) {
+        return new StreamPage(
+                page.getStreamsList().stream().map(StreamPage::summary).toList(),
+                page.getNextPageToken());
+    }
+
+    private static Summary summary(StreamSummary stream) {
+        return new Summary(
+                stream.getStream(),
+                stream.getPartitionKey(),
+                stream.getPartition(),
+                stream.getLastVersion(),
+                stream.getEvents(),
+                Instant.EPOCH.plus(stream.getLastChangeMicros(), ChronoUnit.MICROS));
+    }
+}

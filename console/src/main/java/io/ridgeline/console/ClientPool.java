@@ -1,0 +1,143 @@
+package io.ridgeline.console;
+
+import io.netty.util.NetUtil;
+import io.quarkus.tls.TlsConfigurationRegistry;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.runtime.access.Credentials;
+import io.ridgeline.runtime.config.RidgelineConfig;
+import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.node.RunningNode;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import jakarta.inject.Singleton;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import javax.security.auth.x500.X500Principal;
+
+/// Keeps a client for each login while it is in use, so that an unused console has neither threads
+/// nor connections. Thread-safe.
+@Singleton
+final class ClientPool {
+    private static final int CLIENTS_MAX = 16;
+    private static final Duration IDLE_TIME = Duration.ofSeconds(30);
+
+    /// Longer than the poll that precedes a recovery.
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    private final Node node;
+    private final TlsConfigurationRegistry tls;
+    private final Vertx vertx;
+    private final Map<Key, Pooled> clients = new HashMap<>();
+
+    /// @param ownChain the certificates of this node; a renewal needs new clients
+    private record Key(Credentials credentials, List<X509Certificate> ownChain) {}
+
+    private static final class Pooled {
+        final RidgelineClient client;
+        int requests;
+        long idleTimer = -1;
+
+        Pooled(RidgelineClient client) {
+            this.client = client;
+        }
+    }
+
+    ClientPool(Node node, TlsConfigurationRegistry tls, Vertx vertx) {
+        this.node = node;
+        this.tls = tls;
+        this.vertx = vertx;
+    }
+
+    /// Runs an action with a client that is logged in with verified credentials.
+    JsonObject use(Credentials credentials, Function<RidgelineClient, JsonObject> action) {
+        Key key = new Key(credentials, NodeCertificates.ownChain(tls));
+        Pooled pooled = acquire(key);
+        try {
+            return action.apply(pooled.client);
+        } finally {
+            release(key, pooled);
+        }
+    }
+
+    /// {@return the address at which clients reach this node, as host:port}
+    String advertisedAddress() {
+        return running().clientAddress(node.configuration().node());
+    }
+
+    private synchronized Pooled acquire(Key key) {
+        Pooled pooled = clients.get(key);
+        if (pooled == null) {
+            if (clients.size() >= CLIENTS_MAX) {
+                // The limits of ConsoleApi bound the number of those in use.
+                List.copyOf(clients.keySet()).forEach(this::closeIfIdle);
+            }
+            pooled = new Pooled(connect(key));
+            clients.put(key, pooled);
+        }
+        vertx.cancelTimer(pooled.idleTimer);
+        pooled.requests++;
+        return pooled;
+    }
+
+    private synchronized void release(Key key, Pooled pooled) {
+        if (--pooled.requests == 0 && !node.isStopping()) {
+            pooled.idleTimer =
+                    vertx.setTimer(
+                            IDLE_TIME.toMillis(),
+                            _ -> Thread.startVirtualThread(() -> closeIfIdle(key)));
+        }
+    }
+
+    private synchronized void closeIfIdle(Key key) {
+        Pooled pooled = clients.get(key);
+        if (pooled != null && pooled.requests == 0) {
+            clients.remove(key);
+            vertx.cancelTimer(pooled.idleTimer);
+            Thread.startVirtualThread(pooled.client::close);
+        }
+    }
+
+    private RidgelineClient connect(Key key) {
+        RunningNode running = running();
+        RidgelineConfig config = node.configuration().values();
+        RidgelineClient.Builder client =
+                RidgelineClient.builder()
+                        .timeout(TIMEOUT)
+                        .readTimeout(TIMEOUT)
+                        .failFast()
+                        .userAgent("ridgeline-console");
+        if (config.tls().certificate().isPresent()) {
+            // Only this address is certain to be in the certificate.
+            client.servers(advertisedAddress())
+                    .tls(NodeCertificates.trusted(key.ownChain(), config.console().ca()));
+        }
+        // The advertised address may be a forwarded port that works only from outside.
+        boolean listensEverywhere = Set.of("0.0.0.0", "::").contains(config.host());
+        client.servers(
+                NetUtil.toSocketAddressString(
+                        listensEverywhere ? "localhost" : config.host(), config.port()));
+        X500Principal certificate = key.credentials().certificate();
+        if (!key.credentials().token().isEmpty()) {
+            client.token(key.credentials().token());
+        } else if (certificate != null) {
+            client.token(() -> running.delegatedLogins().issue(certificate));
+        }
+        return client.build();
+    }
+
+    private RunningNode running() {
+        RunningNode running = node.running();
+        if (running == null || node.isStopping()) {
+            throw new ConsoleError(
+                    ErrorCode.NOT_READY,
+                    "this node is starting or stopping; wait, or open the console of another node");
+        }
+        return running;
+    }
+}

@@ -1,0 +1,88 @@
+package io.ridgeline.console;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.ridgeline.api.v1.ListAuditRecordsRequest;
+import io.ridgeline.api.v1.Subscriber;
+import io.ridgeline.client.Monitoring;
+import io.ridgeline.client.RidgelineClient;
+import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Answers the requests about the state of the cluster.
+final class ClusterQueries {
+    private static final int SUBSCRIBERS_MAX = 200;
+    private static final int AUDIT_RECORDS_PER_NODE = 200;
+
+    private ClusterQueries() {}
+
+    static JsonObject nodes(RidgelineClient client) {
+        var answers = client.monitoring().nodes();
+        return result(answers, answers.byNode().values().stream());
+    }
+
+    /// {@return the members and their states, which every user may see}
+    static JsonObject status(RidgelineClient client) {
+        return JsonObject.of(
+                "items",
+                client.status().members().stream()
+                        .map(each -> JsonObject.of("node", each.node(), "state", each.state()))
+                        .toList());
+    }
+
+    /// {@return the subscribers that are furthest behind, and the number of all}
+    static JsonObject subscribers(RidgelineClient client) {
+        var answers = client.monitoring().subscribers();
+        List<Subscriber> all = answers.byNode().values().stream().flatMap(List::stream).toList();
+        Comparator<Subscriber> byDelay =
+                Comparator.comparingDouble(Subscriber::getStalledSeconds)
+                        .thenComparingLong(each -> (long) each.getLagSeconds());
+        return result(answers, all.stream().sorted(byDelay.reversed()).limit(SUBSCRIBERS_MAX))
+                .put("total", all.size());
+    }
+
+    static JsonObject audit(RidgelineClient client, Parameters parameters) {
+        var answers =
+                client.monitoring()
+                        .auditRecords(
+                                ListAuditRecordsRequest.newBuilder()
+                                        .setUser(parameters.text("user"))
+                                        .setLimit(AUDIT_RECORDS_PER_NODE)
+                                        .build());
+        return result(answers, answers.byNode().values().stream().flatMap(List::stream));
+    }
+
+    private static JsonObject result(
+            Monitoring.Answers<?> answers, Stream<? extends Message> items) {
+        return JsonObject.of(
+                "items",
+                items.map(ClusterQueries::toJson).toList(),
+                "failures",
+                answers.failures());
+    }
+
+    /// Unlike the standard mapping to JSON, this keeps default values, and 64-bit values as
+    /// numbers.
+    private static JsonObject toJson(Message message) {
+        JsonObject json = new JsonObject();
+        for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+            if (!field.hasPresence() || message.hasField(field)) {
+                json.put(field.getJsonName(), toJson(field, message.getField(field)));
+            }
+        }
+        return json;
+    }
+
+    private static Object toJson(FieldDescriptor field, Object value) {
+        return switch (value) {
+            case Message message -> toJson(message);
+            case List<?> list -> list.stream().map(each -> toJson(field, each)).toList();
+            case Integer number when field.getType() == FieldDescriptor.Type.UINT32 ->
+                    Integer.toUnsignedLong(number);
+            case Number _, Boolean _ -> value;
+            default -> value.toString();
+        };
+    }
+}

@@ -1,0 +1,207 @@
+package io.ridgeline.console;
+
+import io.netty.util.NetUtil;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.runtime.access.AccessControl;
+import io.ridgeline.runtime.access.Authentication;
+import io.ridgeline.runtime.access.Credentials;
+import io.ridgeline.runtime.access.Permission;
+import io.ridgeline.runtime.access.User;
+import io.ridgeline.runtime.config.RidgelineConfig;
+import io.ridgeline.runtime.node.Node;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.HostAndPort;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.inject.Singleton;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/// Checks the origin and the login of the page's requests, and answers each in a virtual thread.
+/// The nodes that the client calls check the roles.
+@Singleton
+final class ConsoleApi {
+    /// Pages of other origins can send this header only after a CORS preflight, which always fails.
+    private static final String CSRF_HEADER = "X-Ridgeline-Console";
+
+    private final Node node;
+    private final AccessControl access;
+    private final ClientPool clients;
+
+    // Separate limits, so that readers of events cannot lock out operators.
+    private final Semaphore queries = new Semaphore(8);
+    private final Semaphore operations = new Semaphore(4);
+    private final Semaphore reads = new Semaphore(3);
+    private final Semaphore tails = new Semaphore(4);
+
+    ConsoleApi(Node node, AccessControl access, ClientPool clients) {
+        this.node = node;
+        this.access = access;
+        this.clients = clients;
+    }
+
+    /// @param name the last part of the path
+    void handle(RoutingContext context, String name) {
+        HttpServerRequest request = context.request();
+        HttpServerResponse response =
+                context.response().putHeader(HttpHeaders.CONTENT_TYPE, "application/json");
+        try {
+            requireOwnPage(request);
+            Credentials credentials =
+                    access.isEnabled()
+                            ? Credentials.of(
+                                    request.getHeader(HttpHeaders.AUTHORIZATION),
+                                    request.sslSession())
+                            : new Credentials("", null);
+            User user = authenticate(credentials, request);
+            Parameters parameters = Parameters.parse(context.body().buffer());
+            Call call = new Call(credentials, request);
+            switch (name) {
+                case "session" -> response.end(session(user).toBuffer());
+                case "nodes" -> call.start(queries, ClusterQueries::nodes);
+                case "status" -> call.start(queries, ClusterQueries::status);
+                case "subscribers" -> call.start(queries, ClusterQueries::subscribers);
+                case "audit" ->
+                        call.start(queries, client -> ClusterQueries.audit(client, parameters));
+                case "streams" ->
+                        call.start(reads, client -> EventQueries.streams(client, parameters));
+                case "events" ->
+                        call.start(reads, client -> EventQueries.events(client, parameters));
+                case "event" -> call.start(reads, client -> EventQueries.event(client, parameters));
+                case "tail" ->
+                        call.start(
+                                tails,
+                                client ->
+                                        new LiveTail(response)
+                                                .run(client, EventSelection.of(parameters)));
+                case "operation" -> {
+                    requireOperator(user);
+                    call.start(operations, client -> new AdminOperation(client, parameters).run());
+                }
+                default ->
+                        throw new ConsoleError(
+                                ErrorCode.NOT_FOUND, "there is no such request; reload the page");
+            }
+        } catch (RuntimeException e) {
+            ConsoleError.of(e).send(response);
+        }
+    }
+
+    private void requireOwnPage(HttpServerRequest request) {
+        String site = request.getHeader("Sec-Fetch-Site");
+        if (request.getHeader(CSRF_HEADER) == null
+                || (site != null && !site.equals("same-origin"))) {
+            throw new ConsoleError(
+                    ErrorCode.PERMISSION_DENIED,
+                    "only the console's own page may send this request; programs use the gRPC API");
+        }
+        // After DNS rebinding, a foreign page has the same origin, but it never has a login.
+        HostAndPort authority = request.authority();
+        if (!access.isEnabled() && (authority == null || !isOwnHost(authority.host()))) {
+            throw new ConsoleError(
+                    ErrorCode.PERMISSION_DENIED,
+                    "this host name is not known; use the IP address, or add the name to ridgeline.console.hosts");
+        }
+    }
+
+    private boolean isOwnHost(String host) {
+        return host.equalsIgnoreCase("localhost")
+                || NetUtil.isValidIpV4Address(host)
+                || NetUtil.isValidIpV6Address(host)
+                || node.configuration().values().console().hosts().orElse(List.of()).stream()
+                        .anyMatch(host::equalsIgnoreCase)
+                || clients.advertisedAddress().replaceFirst(":[0-9]+$", "").equalsIgnoreCase(host);
+    }
+
+    private User authenticate(Credentials credentials, HttpServerRequest request) {
+        return switch (access.authenticate(credentials)) {
+            case Authentication.Accepted(User user) -> user;
+            case Authentication.Denied(String reason) -> {
+                // The page asks without credentials to find out whether it needs any.
+                if (!credentials.token().isEmpty() || credentials.certificate() != null) {
+                    access.onDenied("address " + request.remoteAddress().hostAddress(), reason);
+                }
+                request.response().putHeader("WWW-Authenticate", "Bearer");
+                throw new ConsoleError(ErrorCode.UNAUTHENTICATED, reason);
+            }
+        };
+    }
+
+    /// Some dry runs need only the status, which the nodes show to every user.
+    private void requireOperator(User user) {
+        if (!user.has(Permission.OPERATE)) {
+            String reason = "operations need the role operator or admin; sign in as such a user";
+            access.onDenied("user " + user.name(), reason);
+            throw new ConsoleError(ErrorCode.PERMISSION_DENIED, reason);
+        }
+    }
+
+    private JsonObject session(User user) {
+        RidgelineConfig config = node.configuration().values();
+        return new JsonObject()
+                .put("node", config.node())
+                .put("cluster", config.cluster())
+                .put("user", access.isEnabled() ? user.name() : "")
+                .put("mayRead", user.has(Permission.READ))
+                .put("mayOperate", user.has(Permission.OPERATE))
+                .put("warnings", access.warnings());
+    }
+
+    /// A request that needs a client.
+    private final class Call {
+        private static final long SEND_TIMEOUT_SECONDS = 30;
+
+        private final Credentials credentials;
+        private final HttpServerRequest request;
+
+        Call(Credentials credentials, HttpServerRequest request) {
+            this.credentials = credentials;
+            this.request = request;
+        }
+
+        void start(Semaphore permits, Function<RidgelineClient, JsonObject> answer) {
+            if (!permits.tryAcquire()) {
+                throw new ConsoleError(
+                        ErrorCode.OVERLOADED,
+                        "the console is serving too many such requests; try again, or open that of another node");
+            }
+            Thread.ofVirtual()
+                    .name("ridgeline-console")
+                    .start(() -> {
+                        try {
+                            send(clients.use(credentials, answer));
+                        } catch (RuntimeException e) {
+                            ConsoleError.of(e).send(request.response());
+                        } finally {
+                            permits.release();
+                        }
+                    });
+        }
+
+        /// Waits until the answer is sent, so that the permits also limit unread answers.
+        private void send(JsonObject answer) {
+            if (request.response().closed()) {
+                return;
+            }
+            try {
+                request.response()
+                        .end(answer.toBuffer().appendString("\n"))
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .orTimeout(SEND_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .join();
+            } catch (CompletionException e) {
+                if (e.getCause() instanceof TimeoutException) {
+                    request.connection().close();
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.ridgeline.console;
+
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.RidgelineException;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.json.JsonObject;
+import org.jboss.logging.Logger;
+
+/// A failed request, with a code and a message that names the next step.
+final class ConsoleError extends RuntimeException {
+    private static final Logger LOG = Logger.getLogger(ConsoleError.class);
+
+    private final ErrorCode code;
+
+    ConsoleError(ErrorCode code, String message) {
+        super(message, null, false, false);
+        this.code = code;
+    }
+
+    static ConsoleError of(Throwable failure) {
+        return switch (failure) {
+            case ConsoleError error -> error;
+            case RidgelineException refusal ->
+                    new ConsoleError(refusal.code(), refusal.getMessage());
+            case IllegalArgumentException invalid ->
+                    new ConsoleError(
+                            ErrorCode.INVALID_REQUEST, String.valueOf(invalid.getMessage()));
+            default -> {
+                LOG.error("internal error in the console", failure);
+                yield new ConsoleError(
+                        ErrorCode.INTERNAL, "internal error; see the log of this node");
+            }
+        };
+    }
+
+    JsonObject toJson() {
+        return JsonObject.of("error", code.name(), "message", getMessage());
+    }
+
+    void send(HttpServerResponse response) {
+        if (!response.headWritten()) {
+            response.setStatusCode(status())
+                    .putHeader(HttpHeaders.CONTENT_TYPE, "application/json");
+        }
+        if (!response.ended()) {
+            response.end(toJson().encode() + "\n");
+        }
+    }
+
+    private int status() {
+        return switch (code) {
+            case INVALID_REQUEST, TOO_LARGE -> 400;
+            case UNAUTHENTICATED -> 401;
+            case PERMISSION_DENIED -> 403;
+            case NOT_FOUND -> 404;
+            case COMMAND_REFUSED, WOULD_LOSE_REDUNDANCY, HISTORY_MISMATCH -> 409;
+            case INTERNAL, DAMAGED -> 500;
+            default -> 503;
+        };
+    }
+}

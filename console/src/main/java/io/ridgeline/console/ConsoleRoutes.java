@@ -1,0 +1,84 @@
+package io.ridgeline.console;
+
+import io.quarkus.vertx.http.ManagementInterface;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.runtime.node.Node;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.BodyHandler;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Provider;
+import jakarta.inject.Singleton;
+
+/// Adds the console to the management port. Everything else is created by its first request.
+@Singleton
+final class ConsoleRoutes {
+    private static final String PATH = "/console/";
+    private static final int REQUEST_BYTES_MAX = 64 << 10;
+
+    /// Allows only the page's own files. Only the templates of lit-html can become markup.
+    private static final String CONTENT_SECURITY_POLICY =
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
+                    + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
+                    + " require-trusted-types-for 'script'; trusted-types lit-html";
+
+    private final Node node;
+    private final Provider<ConsoleApi> api;
+
+    ConsoleRoutes(Node node, Provider<ConsoleApi> api) {
+        this.node = node;
+        this.api = api;
+    }
+
+    void register(@Observes ManagementInterface management) {
+        if (!node.configuration().values().console().enabled()) {
+            return;
+        }
+        Router router = management.router();
+        // These routes precede the login of the management port, and pass no request on.
+        router.post(PATH + "api/*")
+                .order(Integer.MIN_VALUE)
+                .handler(BodyHandler.create(false).setBodyLimit(REQUEST_BYTES_MAX))
+                .handler(context -> {
+                    secure(context.response());
+                    api.get().handle(context, pathBelow(PATH + "api/", context));
+                })
+                .failureHandler(context ->
+                        new ConsoleError(
+                                        ErrorCode.INVALID_REQUEST,
+                                        "the request is malformed or too large; reload the page")
+                                .send(context.response()));
+        router.get(PATH + "*")
+                .order(Integer.MIN_VALUE)
+                .blockingHandler(ConsoleRoutes::sendFile, false);
+        router.get("/").handler(ConsoleRoutes::redirect);
+    }
+
+    private static void sendFile(RoutingContext context) {
+        if (context.normalizedPath().startsWith(PATH)) {
+            WebFiles.send(pathBelow(PATH, context), secure(context.response()));
+        } else {
+            redirect(context);
+        }
+    }
+
+    /// The address is relative, so that it also works below the path of a reverse proxy.
+    private static void redirect(RoutingContext context) {
+        context.redirect("console/");
+    }
+
+    private static String pathBelow(String folder, RoutingContext context) {
+        String path = context.normalizedPath();
+        return path.startsWith(folder) ? path.substring(folder.length()) : "";
+    }
+
+    private static HttpServerResponse secure(HttpServerResponse response) {
+        return response.putHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY)
+                .putHeader("X-Content-Type-Options", "nosniff")
+                .putHeader("Cross-Origin-Resource-Policy", "same-origin")
+                .putHeader("Referrer-Policy", "no-referrer")
+                .putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
+    }
+}

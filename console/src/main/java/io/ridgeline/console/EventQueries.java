@@ -1,0 +1,154 @@
+package io.ridgeline.console;
+
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.Read;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
+import io.ridgeline.client.StreamPage;
+import io.vertx.core.json.JsonObject;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Answers the requests for streams and events. A page has `items`, and `next` with the parameters
+/// for the next page, if there is one.
+final class EventQueries {
+    private static final int PAGE_ITEMS = 50;
+    private static final int SEARCHED_EVENTS_MAX = 10_000;
+    private static final int SEARCHED_BYTES_MAX = 16 << 20;
+    private static final int SEARCHED_PARTITIONS_MAX = 32;
+    private static final int PREVIEW_BYTES = 160;
+    private static final int CONTENT_BYTES_MAX = 256 << 10;
+
+    private EventQueries() {}
+
+    static JsonObject streams(RidgelineClient client, Parameters parameters) {
+        StreamPage page =
+                client.streams(parameters.text("prefix"), parameters.text("pageToken"), PAGE_ITEMS);
+        return page(
+                page.streams().stream().map(EventQueries::summary).toList(),
+                page.nextPageToken().isEmpty()
+                        ? null
+                        : JsonObject.of("pageToken", page.nextPageToken()));
+    }
+
+    /// {@return a page of events, partition by partition, and newest first in each}
+    static JsonObject events(RidgelineClient client, Parameters parameters) {
+        EventSelection selection = EventSelection.of(parameters);
+        List<Source> sources =
+                selection.source().equals(Source.all())
+                        ? client.partitions().stream().map(Source::partition).toList()
+                        : List.of(selection.source());
+        int first =
+                parameters.text("source").isEmpty()
+                        ? 0
+                        : (int) Math.min(parameters.number("source"), sources.size());
+        int end = Math.min(sources.size(), first + SEARCHED_PARTITIONS_MAX);
+        List<JsonObject> found = new ArrayList<>();
+        long eventsLeft = selection.isFiltered() ? SEARCHED_EVENTS_MAX : PAGE_ITEMS;
+        long bytesLeft = SEARCHED_BYTES_MAX;
+        for (int i = first; i < end; i++) {
+            // A local read also works without a quorum. One more event tells where the next page
+            // begins.
+            Read read = client.read(sources.get(i)).local().backward().limit(eventsLeft + 1);
+            if (i == first && !parameters.text("from").isEmpty()) {
+                read.from(parameters.number("from"));
+            }
+            try (EventIterator events = read.iterator()) {
+                while (events.hasNext()) {
+                    RecordedEvent event = events.next();
+                    if (found.size() == PAGE_ITEMS || eventsLeft == 0 || bytesLeft <= 0) {
+                        long from =
+                                selection.source() instanceof Source.OneStream
+                                        ? event.version()
+                                        : event.sequence();
+                        return page(found, JsonObject.of("source", i, "from", from));
+                    }
+                    eventsLeft--;
+                    bytesLeft -= event.sizeBytes();
+                    if (selection.matches(event)) {
+                        found.add(summary(event));
+                    }
+                }
+            }
+        }
+        return page(found, end < sources.size() ? JsonObject.of("source", end) : null);
+    }
+
+    /// {@return the event at a sequence, with the beginning of its data and metadata in Base64}
+    static JsonObject event(RidgelineClient client, Parameters parameters) {
+        long sequence = parameters.number("sequence");
+        try (Stream<RecordedEvent> events =
+                client
+                        .read(Source.partition(parameters.partition()))
+                        .from(sequence)
+                        .limit(1)
+                        .stream()) {
+            RecordedEvent event =
+                    events.findFirst()
+                            .filter(found -> found.sequence() == sequence)
+                            .orElseThrow(() ->
+                                    new ConsoleError(
+                                            ErrorCode.NOT_FOUND,
+                                            "there is no such event; search again"));
+            return summary(event)
+                    .put("partitionKey", event.partitionKey())
+                    .put("contentType", event.contentType())
+                    .put("schemaId", event.schemaId())
+                    .put("data", content(event.data()))
+                    .put("metadata", content(event.metadata()));
+        }
+    }
+
+    private static JsonObject summary(StreamPage.Summary stream) {
+        return new JsonObject()
+                .put("stream", stream.stream())
+                .put("partitionKey", stream.partitionKey())
+                .put("partition", stream.partition())
+                .put("lastVersion", stream.lastVersion())
+                .put("events", stream.events())
+                .put("lastChange", stream.lastChange().toString());
+    }
+
+    /// {@return an event as a row of a list}
+    static JsonObject summary(RecordedEvent event) {
+        return new JsonObject()
+                .put("id", event.id().toString())
+                .put("stream", event.stream())
+                .put("version", event.version())
+                .put("partition", event.partition())
+                .put("sequence", event.sequence())
+                .put("type", event.type())
+                .put("created", event.created().toString())
+                .put(
+                        "tags",
+                        event.tags().stream().map(tag -> tag.key() + "=" + tag.value()).toList())
+                .put(
+                        "preview",
+                        new String(beginning(event.data(), PREVIEW_BYTES), StandardCharsets.UTF_8));
+    }
+
+    private static JsonObject content(ByteBuffer bytes) {
+        return JsonObject.of(
+                "size",
+                bytes.remaining(),
+                "base64",
+                Base64.getEncoder().encodeToString(beginning(bytes, CONTENT_BYTES_MAX)));
+    }
+
+    private static byte[] beginning(ByteBuffer bytes, int lengthMax) {
+        byte[] copy = new byte[Math.min(bytes.remaining(), lengthMax)];
+        bytes.get(bytes.position(), copy);
+        return copy;
+    }
+
+    private static JsonObject page(List<JsonObject> items, @Nullable JsonObject next) {
+        return JsonObject.of("items", items, "next", next);
+    }
+}

@@ -1,0 +1,62 @@
+package io.ridgeline.console;
+
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
+import io.ridgeline.client.SubscriptionBuilder;
+import io.ridgeline.client.Tag;
+import org.jspecify.annotations.Nullable;
+
+/// The events that a user has asked for.
+///
+/// @param type empty for all types
+/// @param tag null for events with any tags
+record EventSelection(Source source, String type, @Nullable Tag tag) {
+    static EventSelection of(Parameters parameters) {
+        return new EventSelection(
+                source(parameters), parameters.text("type"), tag(parameters.text("tag")));
+    }
+
+    private static Source source(Parameters parameters) {
+        String stream = parameters.text("stream");
+        String key = parameters.text("key");
+        if (!stream.isEmpty()) {
+            return key.isEmpty() ? Source.stream(stream) : Source.stream(stream, key);
+        }
+        return parameters.text("partition").isEmpty()
+                ? Source.all()
+                : Source.partition(parameters.partition());
+    }
+
+    private static @Nullable Tag tag(String text) {
+        if (text.isEmpty()) {
+            return null;
+        }
+        int separator = text.indexOf('=');
+        if (separator < 1) {
+            throw new IllegalArgumentException(
+                    "the tag is '%s'; enter it as key=value".formatted(text));
+        }
+        return new Tag(text.substring(0, separator), text.substring(separator + 1));
+    }
+
+    boolean isFiltered() {
+        return !type.isEmpty() || tag != null;
+    }
+
+    boolean matches(RecordedEvent event) {
+        return (type.isEmpty() || type.equals(event.type()))
+                && (tag == null || event.tags().contains(tag));
+    }
+
+    SubscriptionBuilder subscribe(RidgelineClient client) {
+        SubscriptionBuilder subscription = client.subscribe(source);
+        if (!type.isEmpty()) {
+            subscription.type(type);
+        }
+        if (tag != null) {
+            subscription.tag(tag.key(), tag.value());
+        }
+        return subscription;
+    }
+}

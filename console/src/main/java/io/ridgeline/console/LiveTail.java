@@ -1,0 +1,82 @@
+package io.ridgeline.console;
+
+import io.ridgeline.client.EventHandler;
+import io.ridgeline.client.Position;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Subscription;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Sends new events to a browser, as lines of JSON. Nobody can read thousands of events a second,
+/// so a line has only a few of them, and the number of those left out.
+final class LiveTail implements EventHandler {
+    private static final Duration INTERVAL = Duration.ofMillis(250);
+    private static final int EVENTS_PER_LINE_MAX = 25;
+
+    /// Ends a forgotten tail, which costs the cluster as much as any subscriber.
+    private static final Duration LIFETIME = Duration.ofMinutes(30);
+
+    private final HttpServerResponse response;
+    private final List<JsonObject> unsent = new ArrayList<>();
+    private long omitted;
+    private boolean isLive;
+
+    LiveTail(HttpServerResponse response) {
+        this.response = response;
+    }
+
+    /// Blocks until the browser has left or the subscription has ended.
+    ///
+    /// @return the last line
+    JsonObject run(RidgelineClient client, EventSelection selection) {
+        long startNanos = System.nanoTime();
+        try (Subscription subscription =
+                selection.subscribe(client).name("console-tail").fromEnd().start(this)) {
+            response.setChunked(true)
+                    .putHeader(HttpHeaders.CONTENT_TYPE, "application/x-ndjson")
+                    .putHeader("X-Accel-Buffering", "no");
+            CompletableFuture<Void> done = subscription.done();
+            while (!done.isDone()
+                    && !response.closed()
+                    && System.nanoTime() - startNanos < LIFETIME.toNanos()) {
+                if (!response.writeQueueFull()) {
+                    response.write(nextLine().encode() + "\n");
+                }
+                Thread.sleep(INTERVAL);
+            }
+            if (done.isCompletedExceptionally()) {
+                throw ConsoleError.of(done.exceptionNow());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return nextLine();
+    }
+
+    @Override
+    public synchronized void onEvent(RecordedEvent event) {
+        if (unsent.size() < EVENTS_PER_LINE_MAX) {
+            unsent.add(EventQueries.summary(event));
+        } else {
+            omitted++;
+        }
+    }
+
+    @Override
+    public synchronized void onCaughtUp(Position position) {
+        isLive = true;
+    }
+
+    private synchronized JsonObject nextLine() {
+        JsonObject line =
+                JsonObject.of("items", List.copyOf(unsent), "omitted", omitted, "live", isLive);
+        unsent.clear();
+        return line;
+    }
+}

@@ -1,0 +1,78 @@
+package io.ridgeline.console;
+
+import io.quarkus.tls.TlsConfiguration;
+import io.quarkus.tls.TlsConfigurationRegistry;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.runtime.config.TlsProperties;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/// The certificates with which the console verifies nodes before it sends them a user's token.
+final class NodeCertificates {
+    private NodeCertificates() {}
+
+    /// {@return the current certificate of this node and its issuers; empty without TLS}
+    static List<X509Certificate> ownChain(TlsConfigurationRegistry registry) {
+        KeyStore store =
+                registry.get(TlsProperties.NAME).map(TlsConfiguration::getKeyStore).orElse(null);
+        if (store == null) {
+            return List.of();
+        }
+        try {
+            List<X509Certificate> chain = new ArrayList<>();
+            for (String alias : Collections.list(store.aliases())) {
+                Certificate[] certificates = store.getCertificateChain(alias);
+                if (certificates != null) {
+                    Stream.of(certificates).map(X509Certificate.class::cast).forEach(chain::add);
+                }
+            }
+            return chain;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("the key store is not loaded", e);
+        }
+    }
+
+    /// {@return the chain of this node, and the authorities in a file or else those of the JVM}
+    static List<X509Certificate> trusted(List<X509Certificate> ownChain, Optional<String> file) {
+        try {
+            return Stream.concat(
+                            ownChain.stream(),
+                            file.isPresent() ? read(Path.of(file.get())) : ofJvm())
+                    .toList();
+        } catch (IOException | GeneralSecurityException e) {
+            throw new ConsoleError(
+                    ErrorCode.NOT_READY,
+                    "cannot load the trusted certificates (%s); check ridgeline.console.ca"
+                            .formatted(e));
+        }
+    }
+
+    private static Stream<X509Certificate> read(Path file)
+            throws IOException, GeneralSecurityException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
+                    .map(X509Certificate.class::cast);
+        }
+    }
+
+    private static Stream<X509Certificate> ofJvm() throws GeneralSecurityException {
+        TrustManagerFactory factory =
+                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init((KeyStore) null);
+        return Stream.of(((X509TrustManager) factory.getTrustManagers()[0]).getAcceptedIssuers());
+    }
+}

@@ -1,0 +1,71 @@
+package io.ridgeline.console;
+
+import io.ridgeline.client.LayoutStatus;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The parameters of a request: a JSON object with texts. Invalid ones cause an
+/// [IllegalArgumentException].
+record Parameters(JsonObject json) {
+    static Parameters parse(@Nullable Buffer body) {
+        try {
+            return new Parameters(body == null ? new JsonObject() : new JsonObject(body));
+        } catch (DecodeException e) {
+            throw new IllegalArgumentException("the body must be a JSON object", e);
+        }
+    }
+
+    /// {@return a parameter; empty if it is missing}
+    String text(String name) {
+        return Objects.toString(json.getValue(name), "");
+    }
+
+    String required(String name) {
+        if (text(name).isBlank()) {
+            throw new IllegalArgumentException(name + " is missing; enter a value");
+        }
+        return text(name).strip();
+    }
+
+    boolean flag(String name) {
+        return text(name).equals("true");
+    }
+
+    /// {@return the values of a parameter, which commas or spaces separate}
+    List<String> list(String name) {
+        return Stream.of(required(name).split("[,\\s]+")).distinct().toList();
+    }
+
+    /// {@return a number from 0}
+    long number(String name) {
+        String text = required(name);
+        if (!text.matches("[0-9]{1,18}")) {
+            throw new IllegalArgumentException("%s is '%s'; enter a number".formatted(name, text));
+        }
+        return Long.parseLong(text);
+    }
+
+    int partition() {
+        return partition(required("partition"));
+    }
+
+    private static int partition(String text) {
+        try {
+            return text.equals("system")
+                    ? LayoutStatus.SYSTEM_PARTITION
+                    : Integer.parseUnsignedInt(text);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(
+                    "'%s' is no partition; enter a number, or 'system'".formatted(text), e);
+        }
+    }
+
+    List<Integer> partitions() {
+        return list("partitions").stream().map(Parameters::partition).toList();
+    }
+}

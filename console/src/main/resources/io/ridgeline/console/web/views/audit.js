@@ -1,0 +1,26 @@
+// The latest audit records of all nodes.
+import { html } from '../lib/lit-html.js';
+import { poll } from '../api.js';
+import { time } from '../format.js';
+import { badge, field, pollNotice, submitTo, table } from '../widgets.js';
+
+const COLUMNS = [
+  ['Time', (each) => time(each.timeMillis)],
+  ['User', (each) => html`${each.user} <small>${each.clientAddress}</small>`],
+  ['Node', (each) => each.node],
+  ['Operation', (each) => each.operation],
+  ['Result', (each) => badge(each.result, each.result === 'OK' ? 'good' : 'warning')],
+  ['Request', (each) => html`<code>${each.request}</code> <small>${each.message}</small>`, 'wide'],
+];
+
+export function audit(context) {
+  const records = poll('audit', context.parameters, 5000, context);
+  const newestFirst = () => records.answer?.items.toSorted((a, b) => b.timeMillis - a.timeMillis);
+  return () => html`
+    <form class="filters" role="search" @submit=${submitTo('audit')}>
+      ${field('User', 'user', context.parameters.user, 'all users')}
+      <button class="primary">Filter</button>
+    </form>
+    ${pollNotice(records)}
+    <section class="card">${table('Audit records', COLUMNS, newestFirst(), 'No operations are recorded.')}</section>`;
+}

@@ -1,0 +1,70 @@
+// Parts that several views share. lit-html inserts all values as text, never as markup.
+import { html, nothing } from './lib/lit-html.js';
+import { sentence } from './format.js';
+
+/** Returns the address of a view, without empty parameters. */
+export function link(view, parameters = {}) {
+  const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== ''));
+  return `#/${view}${query.size ? `?${query}` : ''}`;
+}
+
+/** Returns a listener for `submit` that passes on the values of the form and of the pressed button. */
+export const onSubmit = (action) => (event) => {
+  event.preventDefault();
+  action(Object.fromEntries(new FormData(event.target, event.submitter)));
+};
+
+/** Returns a listener for `submit` that opens a view with the values of the form, even if they are unchanged. */
+export const submitTo = (view) =>
+  onSubmit((values) => {
+    const address = link(view, values);
+    if (location.hash === address) dispatchEvent(new Event('hashchange'));
+    else location.hash = address;
+  });
+
+export const field = (label, name, value = '', placeholder = '') => html`
+  <label>${label}
+    <input name=${name} value=${value} placeholder=${placeholder} autocomplete="off" autocapitalize="off" spellcheck="false">
+  </label>`;
+
+/** The tone is good, warning, critical or empty. */
+export const badge = (text, tone = '') => html`<span class="badge ${tone}">${text}</span>`;
+
+export const placeholder = (text) => html`<p class="placeholder">${text}</p>`;
+
+export const errorNotice = (error) =>
+  error ? html`<p class="notice critical" role="alert"><code>${error.code}</code> ${sentence(error.message)}</p>` : nothing;
+
+/** Tells why the result of `poll` is missing or incomplete. */
+export function pollNotice({ answer, error }) {
+  const missing = Object.keys(answer?.failures ?? {});
+  if (error || !missing.length) return errorNotice(error);
+  return html`<p class="notice warning">This list is incomplete: no answer from ${missing.join(', ')}.</p>`;
+}
+
+/** Each column is [heading, function of a row, optional class]. */
+export function table(name, columns, rows, textIfEmpty = '') {
+  if (!rows) return placeholder('Loading…');
+  if (!rows.length) return textIfEmpty ? placeholder(textIfEmpty) : nothing;
+  return html`
+    <div class="scroll" role="region" aria-label=${name} tabindex="0">
+      <table>
+        <thead><tr>${columns.map(([heading, , kind]) => html`<th scope="col" class=${kind}>${heading}</th>`)}</tr></thead>
+        <tbody>
+          ${rows.map((row) => html`<tr>${columns.map(([, cell, kind]) => html`<td class=${kind}>${cell(row)}</td>`)}</tr>`)}
+        </tbody>
+      </table>
+    </div>`;
+}
+
+/** Shows the result of `search`. */
+export const searchResults = (name, columns, { items, next, busy, error, more }) => html`
+  ${errorNotice(error)}
+  <section class="card">
+    ${table(name, columns, items, `No ${name.toLowerCase()} found${next ? ' so far' : ''}.`)}
+    ${next ? html`<p class="more"><button @click=${more}>${busy ? 'Searching…' : 'Load more'}</button></p>` : nothing}
+  </section>`;
+
+/** Each fact is [name, value, optional tone]. */
+export const facts = (list) => html`
+  <dl class="facts">${list.map(([name, value, tone]) => html`<div class=${tone}><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;

@@ -1,0 +1,411 @@
+package io.ridgeline.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.restassured.RestAssured;
+import io.ridgeline.client.Append;
+import io.ridgeline.client.EventData;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
+import io.ridgeline.client.Subscription;
+import io.ridgeline.it.process.Browser;
+import io.ridgeline.it.process.Certificates;
+import io.ridgeline.it.process.Cli;
+import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.SlowDisk;
+import io.ridgeline.it.process.TestEnvironment;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/// The console in a real browser, by keyboard, on three nodes with TLS and logins. The tests with
+/// faults come last.
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsoleIT {
+    private static final Path FOLDER = TestEnvironment.folder(ConsoleIT.class, "cluster");
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final String MARKUP = "<img src=x onerror=alert(1)>";
+    private static final String ROWS = ".scroll tbody tr";
+    private static final int ORDER_EVENTS = 70;
+
+    private static Certificates certificates;
+    private static LocalCluster cluster;
+    private static RidgelineClient client;
+    private static String admin;
+    private static String reader;
+    private static @Nullable Browser started;
+
+    @BeforeAll
+    static void start() throws IOException {
+        certificates = new Certificates(Files.createDirectories(FOLDER.resolve("tls")), "olga");
+        Path users = FOLDER.resolve("users.properties");
+        admin = Cli.addUser(FOLDER, users, "alice", "--role", "admin");
+        reader = Cli.addUser(FOLDER, users, "bob", "--role", "reader", "--streams", "orders-");
+        Files.writeString(
+                users,
+                Files.readString(users)
+                        + "olga.roles=operator\nolga.streams=orders-\nolga.certificate=CN=olga\n");
+        cluster =
+                LocalCluster.of(
+                        FOLDER,
+                        3,
+                        node ->
+                                certificates
+                                        .configure(node)
+                                        .replacing("ridgeline.tls.reload", "1h")
+                                        .with("ridgeline.auth.users", users.toString()));
+        cluster.start();
+        client =
+                RidgelineClient.builder()
+                        .servers(cluster.addresses())
+                        .tls(certificates.authority())
+                        .token(admin)
+                        .timeout(PATIENCE)
+                        .build();
+        Append orders = client.append("orders-1042");
+        for (int i = 0; i < ORDER_EVENTS; i++) {
+            orders.event(
+                    EventData.json(
+                                    i % 10 == 9 ? "OrderPaid" : "ItemAdded",
+"""
+{"order":9007199254740993,"customer":{"name":"Ada Lovelace","returning":true},\
+"items":[{"sku":"TENT-%d","price":249.90}]}\
+"""
+                                            .formatted(i))
+                            .withTag("region", i < 20 ? "us" : "eu"));
+        }
+        orders.send();
+        client.append(MARKUP)
+                .event(EventData.json(MARKUP, '"' + MARKUP + '"').withTag("k", MARKUP))
+                .send();
+        // The console shows the events that the answering node knows to be confirmed.
+        for (Node node : cluster.nodes()) {
+            try (RidgelineClient direct =
+                            RidgelineClient.builder()
+                                    .servers("127.0.0.1:" + node.port())
+                                    .tls(certificates.authority())
+                                    .token(admin)
+                                    .readTimeout(PATIENCE)
+                                    .build();
+                    var events = direct.read(Source.all()).linearizable().stream()) {
+                assertThat(events.count()).isEqualTo(ORDER_EVENTS + 1);
+            }
+        }
+    }
+
+    @AfterEach
+    void requireNoScriptErrors() {
+        if (started != null) {
+            assertThat(started.errors()).isEmpty();
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        try (LocalCluster _ = cluster;
+                RidgelineClient _ = client) {
+            if (started != null) {
+                started.close();
+            }
+        }
+    }
+
+    private static Browser browser() {
+        if (started == null) {
+            started = new Browser(FOLDER);
+        }
+        started.resize(1360, 860);
+        return started;
+    }
+
+    private static String console() {
+        return "https://127.0.0.1:%d/console/".formatted(cluster.node(1).managementPort());
+    }
+
+    private static Browser enterToken(String token, String view) {
+        Browser browser = browser();
+        browser.open(console() + "logo.svg");
+        browser.evaluate("sessionStorage.clear()");
+        browser.open(console() + "#/" + view);
+        browser.type("[name=token]", token + Browser.ENTER);
+        return browser;
+    }
+
+    /// Sends a request of the page, with the client certificate, and a token unless it is empty.
+    private static JsonNode post(String token, String name, String json) throws Exception {
+        JdkSslContext tls =
+                (JdkSslContext)
+                        SslContextBuilder.forClient()
+                                .sslProvider(SslProvider.JDK)
+                                .trustManager(certificates.authority().toFile())
+                                .keyManager(
+                                        certificates.clientCertificate().toFile(),
+                                        certificates.clientKey().toFile())
+                                .build();
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(console() + "api/" + name))
+                        .header("X-Ridgeline-Console", "true")
+                        .header("Authorization", "Bearer " + token)
+                        .timeout(PATIENCE)
+                        .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
+                        .build();
+        try (HttpClient http = HttpClient.newBuilder().sslContext(tls.context()).build()) {
+            return new ObjectMapper()
+                    .readTree(http.send(request, HttpResponse.BodyHandlers.ofString()).body());
+        }
+    }
+
+    private static void awaitAnswer(String token, String name, String json, String... parts) {
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(
+                        () -> assertThat(post(token, name, json).toString()).contains(parts));
+    }
+
+    @Test
+    void aClientCertificateHasItsRightsOnAllNodes() throws Exception {
+        awaitAnswer("", "nodes", "{}", "\"failures\":{}", "n3");
+        awaitAnswer("", "events", "{'stream':'orders-1042'}", "PERMISSION_DENIED", "olga");
+        awaitAnswer("", "streams", "{}", "orders-1042");
+        assertThat(post("", "streams", "{'prefix':'<'}").get("items")).isEmpty();
+    }
+
+    @Test
+    void requestsNeedALoginAndARole() {
+        for (String name : List.of("nodes", "subscribers", "audit", "streams", "operation")) {
+            awaitAnswer(reader, name, "{}", "PERMISSION_DENIED");
+        }
+        awaitAnswer(reader, "tail", "{'stream':'secret'}", "PERMISSION_DENIED");
+        awaitAnswer("wrong", "events", "{}", "UNAUTHENTICATED");
+    }
+
+    @Test
+    void everyOperationHasADryRun() {
+        Map.ofEntries(
+                        Map.entry("transfer", "n2 becomes the coordinator"),
+                        Map.entry("verify", "n3 intact"),
+                        Map.entry("sync", "n2 copies 0 entries"),
+                        Map.entry("drain", "goes out of service"),
+                        Map.entry("return", "returns to service"),
+                        Map.entry("rebuild", "copied anew"),
+                        Map.entry("add", "0 replicas move"),
+                        Map.entry("replace", "n9"),
+                        Map.entry("move", "n9"),
+                        Map.entry("remove", "WOULD_LOSE_REDUNDANCY"),
+                        Map.entry("balance", "0 replicas move"),
+                        Map.entry("upgrade", "already use version"),
+                        Map.entry("skip", "the last sequence is"),
+                        Map.entry("recover", "\"steps\":[]"),
+                        Map.entry("rejoin", "no fenced replica"))
+                .forEach((operation, answer) ->
+                        awaitAnswer(
+                                "",
+                                "operation",
+"""
+{'operation':'%s', 'partition':'1', 'partitions':'1', 'node':'n2',
+ 'nodes':'n2', 'to':'n9', 'sequence':'999999', 'reason':'test'}\
+"""
+                                        .formatted(operation),
+                                answer));
+        awaitAnswer("", "audit", "{'user':'olga'}", "\"items\":[]", "\"failures\":{}");
+    }
+
+    @Test
+    void aReaderSeesOnlyItsEvents() {
+        Browser browser = enterToken("wrong", "events");
+        browser.awaitText("[role=alert]", "No user has this token");
+        browser.screenshot("login");
+        enterToken(reader, "events");
+        browser.awaitCount(ROWS, 50);
+        browser.press(".more button");
+        browser.awaitCount(".more", 0);
+        assertThat(browser.texts(ROWS))
+                .hasSize(ORDER_EVENTS)
+                .doesNotHaveDuplicates()
+                .allMatch(row -> row.contains("orders-1042"));
+        assertThat(browser.texts("nav a")).containsExactly("Events", "Overview");
+        browser.press("nav [href$=overview]");
+        browser.awaitText(ROWS, "n3", "alive");
+        browser.press("#sign-out");
+        browser.awaitText("button", "Sign in");
+    }
+
+    @Test
+    void eventsAreFoundByStreamTypeAndTag() {
+        Browser browser = enterToken(admin, "streams");
+        browser.type("[name=prefix]", "orders-" + Browser.ENTER);
+        browser.awaitText(".filters", "Open by exact name");
+        browser.awaitCount(ROWS, 1);
+        browser.press(ROWS + " a");
+        browser.awaitCount(ROWS, 50);
+        browser.press("#theme");
+        assertThat(browser.evaluate("getComputedStyle(document.body).colorScheme").asText())
+                .isIn("dark", "light");
+        browser.press(ROWS + " button");
+        browser.awaitText("dialog pre", "{\n  \"order\": 9007199254740993,\n", "249.90");
+        browser.screenshot("events");
+        browser.type("dialog button", Browser.ESCAPE);
+        browser.awaitCount("dialog[open]", 0);
+        browser.press("#theme");
+        browser.type("[name=type]", "OrderPaid");
+        browser.type("[name=tag]", "region=us" + Browser.ENTER);
+        browser.awaitCount(ROWS, 2);
+        browser.awaitText(ROWS, "TENT-9", "TENT-19");
+    }
+
+    @Test
+    void anEventWithMarkupIsShownAsTextAndCanBeSkipped() {
+        Browser browser = enterToken(admin, "streams?prefix=%3C");
+        browser.awaitText(ROWS, MARKUP);
+        browser.press(ROWS + " a");
+        browser.press(ROWS + " button");
+        browser.awaitText("dialog pre", MARKUP);
+        assertThat(browser.texts("main img")).isEmpty();
+
+        browser.press("dialog [href*=skip]");
+        browser.type("[name=reason]", "malicious");
+        dryRun(browser);
+        assertThat(typeOfMarkupEvent()).isEqualTo(MARKUP);
+        browser.type("#understood", " ");
+        browser.screenshot("operations");
+        browser.press("#execute");
+        browser.awaitText("#outcome", "Done");
+        assertThat(typeOfMarkupEvent()).isEqualTo("$skipped");
+        browser.press("nav [href$=audit]");
+        browser.awaitText(ROWS, "alice", "SkipEvent", "malicious");
+        browser.screenshot("audit");
+    }
+
+    /// Repeats the dry run while a takeover makes it fail.
+    private static void dryRun(Browser browser) {
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .untilAsserted(() -> {
+                    browser.press("#dry-run");
+                    browser.awaitCount("fieldset:enabled", 1);
+                    assertThat(browser.texts("#outcome").getFirst())
+                            .contains("Dry run: nothing has changed");
+                });
+    }
+
+    private static String typeOfMarkupEvent() {
+        try (var events = client.read(Source.stream(MARKUP)).linearizable().stream()) {
+            return events.findFirst().orElseThrow().type();
+        }
+    }
+
+    @Test
+    void withoutLoginsOnlyKnownHostNamesWork() {
+        Browser browser = browser();
+        try (Node open =
+                Node.on(TestEnvironment.folder(ConsoleIT.class, "open").resolve("data"))
+                        .with("ridgeline.console.hosts", "known.test")
+                        .start()) {
+            browser.open("http://rebound.test:" + open.managementPort());
+            browser.awaitText("[role=alert]", "ridgeline.console.hosts");
+            browser.open("http://known.test:%d/console".formatted(open.managementPort()));
+            browser.awaitText("[data-node=n1]", "Coordinates 32 of 32");
+        }
+    }
+
+    @Test
+    void theConsoleCanBeTurnedOff() {
+        try (Node off =
+                Node.on(TestEnvironment.folder(ConsoleIT.class, "off").resolve("data"))
+                        .with("ridgeline.console.enabled", "false")
+                        .start()) {
+            String console = "http://127.0.0.1:%d/console/".formatted(off.managementPort());
+            RestAssured.get(console).then().statusCode(404);
+            RestAssured.post(console + "api/session").then().statusCode(404);
+        }
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 1)
+    void aSlowDiskIsShownAtTheTop() {
+        Browser browser = enterToken(admin, "overview");
+        browser.awaitCount(".node", 3);
+        try (ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor()) {
+            ScheduledFuture<?> _ =
+                    load.scheduleWithFixedDelay(
+                            ConsoleIT::appendSomewhere, 0, 20, TimeUnit.MILLISECONDS);
+            // WARM
+            try (SlowDisk _ = new SlowDisk(FOLDER, cluster.node(2), Duration.ofMillis(200))) {
+                browser.awaitText("#findings", "Disk slow: n2", "DISK_SLOW", "Next step");
+                browser.awaitText("[data-node=n2] .facts .warning", "Disk sync");
+                browser.awaitCount("history-chart canvas", 3);
+                browser.awaitText("#phases", "fsync", "n2");
+                // WAIT
+                browser.screenshot("overview");
+                browser.resize(390, 1600);
+                assertThat(browser.evaluate("document.documentElement.scrollWidth").asInt())
+                        .isLessThanOrEqualTo(390);
+                browser.screenshot("phone");
+            }
+        }
+    }
+
+    private static void appendSomewhere() {
+        CompletableFuture<?> _ =
+                client.append("carts-" + UUID.randomUUID()).event("CartCreated", "{}").sendAsync();
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 2)
+    void theLiveTailAndTheMapSurviveAKilledNode() {
+        Browser browser = enterToken(admin, "events?type=Shipped");
+        browser.press("[name=live]");
+        browser.awaitText("#tail", "live");
+        client.append("parcels-1").event("Packed", "{}").event("Shipped", "\"before\"").send();
+        browser.awaitText(ROWS, "before");
+        cluster.kill(3);
+        client.append("parcels-2").event("Shipped", "\"after\"").send();
+        browser.awaitText(ROWS, "after");
+        assertThat(browser.texts(ROWS)).hasSize(2);
+
+        browser.press("nav [href$=overview]");
+        browser.awaitText("[data-node=n3]", "no answer", "Coordinates 0 of 32");
+        browser.awaitText("#findings", "Node unreachable: n3");
+        browser.screenshot("killed");
+        browser.press("nav [href$=partitions]");
+        browser.awaitText(ROWS, "n3 silent");
+        browser.screenshot("partitions");
+        try (Subscription _ =
+                client.subscribe(Source.stream("orders-1042")).name("billing").start(_ -> {})) {
+            browser.press("nav [href$=subscribers]");
+            browser.awaitText(ROWS, "billing", "stream orders-1042");
+            browser.awaitText(".notice", "no answer from n3");
+            // Leaving the tail has ended its subscription.
+            browser.awaitCount(ROWS, 1);
+        }
+    }
+}

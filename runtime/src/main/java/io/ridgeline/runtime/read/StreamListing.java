@@ -1,0 +1,183 @@
+package io.ridgeline.runtime.read;
+
+import io.ridgeline.api.v1.ListStreamsRequest;
+import io.ridgeline.api.v1.ListStreamsResponse;
+import io.ridgeline.api.v1.StreamSummary;
+import io.ridgeline.engine.PartitionView;
+import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.refusal.ReadRefusals;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.shard.PartitionTable;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Collects one page of the list of streams.
+///
+/// Storage plugins need not index the names of streams, so this searches the confirmed logs for
+/// events with version 0, and looks up the last event of each stream that matches. A page token is
+/// the partition and the sequence to continue at, which are the same on all replicas.
+public final class StreamListing {
+    private static final int LIMIT_DEFAULT = 100;
+    private static final int LIMIT_MAX = 1_000;
+    private static final int READ_BYTES = 256 << 10;
+
+    /// The size of the entries after which a page ends, including those of lookups.
+    private static final int PAGE_WORK_BYTES = 16 << 20;
+
+    /// Ends a page on slow storage before its client gives up.
+    private static final long PAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final Pattern TOKEN = Pattern.compile("([0-9]{1,9}):([0-9]{1,18})");
+
+    private final ListStreamsRequest request;
+    private final CallAccess access;
+    private final int limit;
+    private final long startNanos = System.nanoTime();
+    private final ListStreamsResponse.Builder page = ListStreamsResponse.newBuilder();
+    private long workBytes;
+
+    /// @throws RefusedException if the limit is not valid
+    public StreamListing(ListStreamsRequest request, CallAccess access) {
+        if (Integer.compareUnsigned(request.getLimit(), LIMIT_MAX) > 0) {
+            throw new RefusedException(
+                    Refusal.invalid(
+                            "limit",
+                            "is %s; use at most %d"
+                                    .formatted(
+                                            Integer.toUnsignedString(request.getLimit()),
+                                            LIMIT_MAX)));
+        }
+        this.request = request;
+        this.access = access;
+        limit = request.getLimit() == 0 ? LIMIT_DEFAULT : request.getLimit();
+    }
+
+    /// {@return the page} Blocks on the storage. Call it once.
+    ///
+    /// @param addresses the address at which clients reach a node
+    /// @throws RefusedException if the token is not valid, or if this node cannot read its
+    ///   partition
+    public ListStreamsResponse read(PartitionTable partitions, Function<NodeId, String> addresses) {
+        Matcher token =
+                TOKEN.matcher(request.getPageToken().isEmpty() ? "0:0" : request.getPageToken());
+        if (!token.matches()) {
+            throw new RefusedException(
+                    Refusal.invalid(
+                            "page_token",
+                            "is not that of a response; leave it empty for the first page"));
+        }
+        int first = Integer.parseInt(token.group(1));
+        boolean isFirst = true;
+        for (Partition partition : partitions.all()) {
+            if (partition.id().value() < first) {
+                continue;
+            }
+            boolean isReadable = partition.servesReads() && partition.published().readable();
+            if (isFirst && !isReadable) {
+                throw new RefusedException(
+                        partition.servesReads()
+                                ? ReadRefusals.unreadable(partition.id())
+                                : ReadRefusals.notReplica(
+                                        partition.id(), partition.replicas(), addresses));
+            }
+            OptionalLong next =
+                    isReadable
+                            ? search(partition, isFirst ? Long.parseLong(token.group(2)) : 0)
+                            : OptionalLong.of(0);
+            if (next.isPresent()) {
+                return page.setNextPageToken(partition.id().value() + ":" + next.getAsLong())
+                        .build();
+            }
+            isFirst = false;
+        }
+        return page.build();
+    }
+
+    /// {@return the sequence at which the next page begins; empty at the end of the partition}
+    private OptionalLong search(Partition partition, long fromSequence) {
+        PartitionView confirmed = partition.published();
+        long lastIndex = confirmed.watermark().index();
+        long next = fromSequence;
+        while (next <= confirmed.lastSequence()) {
+            List<Entry> entries =
+                    partition.reader().transactions(next, Direction.FORWARD, lastIndex, READ_BYTES);
+            for (Entry entry : requireAny(entries, partition)) {
+                workBytes += entry.lengthBytes();
+                Transaction transaction = entry.transaction();
+                Events event = transaction.events();
+                while (event.next()) {
+                    if (event.version() == 0
+                            && event.sequence() >= next
+                            && event.stream().startsWith(request.getPrefix())
+                            && access.canSee(event)) {
+                        if (page.getStreamsCount() == limit) {
+                            return OptionalLong.of(event.sequence());
+                        }
+                        page.addStreams(
+                                summary(
+                                        partition,
+                                        transaction.streams().get(event.streamPlace()),
+                                        lastIndex));
+                        if (hasWorkedEnough()) {
+                            return OptionalLong.of(event.sequence() + 1);
+                        }
+                    }
+                }
+                next = transaction.lastSequence() + 1;
+            }
+            if (hasWorkedEnough()) {
+                return OptionalLong.of(next);
+            }
+        }
+        return OptionalLong.empty();
+    }
+
+    private boolean hasWorkedEnough() {
+        return workBytes >= PAGE_WORK_BYTES || System.nanoTime() - startNanos >= PAGE_NANOS;
+    }
+
+    private StreamSummary.Builder summary(Partition partition, StreamKey stream, long lastIndex) {
+        Entry last =
+                requireAny(
+                                partition.reader().stream(
+                                        stream, Long.MAX_VALUE, Direction.BACKWARD, lastIndex, 1),
+                                partition)
+                        .getFirst();
+        workBytes += last.lengthBytes();
+        StreamSummary.Builder summary =
+                StreamSummary.newBuilder()
+                        .setStream(stream.stream())
+                        .setPartitionKey(stream.partitionKey())
+                        .setPartition(partition.id().value());
+        int place = last.transaction().streams().indexOf(stream);
+        Events event = last.transaction().events();
+        while (event.next()) {
+            if (event.streamPlace() == place) {
+                summary.setLastVersion(event.version())
+                        .setEvents(event.version() + 1)
+                        .setLastChangeMicros(event.createdMicros());
+            }
+        }
+        return summary;
+    }
+
+    /// Confirmed entries are missing only if the replica has just been deleted for a rebuild.
+    private static List<Entry> requireAny(List<Entry> entries, Partition partition) {
+        if (entries.isEmpty()) {
+            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+        }
+        return entries;
+    }
+}

@@ -1,0 +1,100 @@
+package io.ridgeline.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quarkus.test.common.QuarkusTestResource;
+import io.quarkus.test.junit.QuarkusTest;
+import io.ridgeline.client.Append;
+import io.ridgeline.client.EventData;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.StreamPage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+@QuarkusTest
+@QuarkusTestResource(TestNode.class)
+class ListStreamsApiTest {
+    private final String prefix = UUID.randomUUID() + "-";
+    private RidgelineClient client;
+
+    @BeforeEach
+    void connect() {
+        client =
+                RidgelineClient.builder()
+                        .servers("localhost:" + TestNode.port())
+                        .timeout(Duration.ofMinutes(1))
+                        .build();
+    }
+
+    @AfterEach
+    void disconnect() {
+        client.close();
+    }
+
+    private List<StreamPage> pages(int limit) {
+        List<StreamPage> pages = new ArrayList<>(List.of(client.streams(prefix, "", limit)));
+        while (!pages.getLast().nextPageToken().isEmpty()) {
+            pages.add(client.streams(prefix, pages.getLast().nextPageToken(), limit));
+        }
+        return pages;
+    }
+
+    private static EventData event(int second) {
+        return EventData.json("T", "{}").withCreated(Instant.ofEpochSecond(second));
+    }
+
+    @Test
+    void eachStreamIsListedOnceWhereverPagesEnd() {
+        String a = prefix + "a";
+        String b = prefix + "b";
+        int shared =
+                client.append(a).partitionKey("k").event(event(1)).stream(b).event(event(2)).stream(
+                                "other" + a)
+                        .event(event(3))
+                        .send()
+                        .partition();
+        client.append(a).partitionKey("k").event(event(4)).event(event(5)).stream(b)
+                .event(event(6))
+                .send();
+        int own = client.append(a).event(event(7)).send().partition();
+
+        for (int limit : List.of(1, 2, 1_000)) {
+            assertThat(pages(limit))
+                    .allMatch(page -> page.streams().size() <= limit)
+                    .flatMap(StreamPage::streams)
+                    .containsExactlyInAnyOrder(
+                            new StreamPage.Summary(a, "k", shared, 2, 3, Instant.ofEpochSecond(5)),
+                            new StreamPage.Summary(b, "k", shared, 1, 2, Instant.ofEpochSecond(6)),
+                            new StreamPage.Summary(a, a, own, 0, 1, Instant.ofEpochSecond(7)));
+        }
+    }
+
+    @Test
+    void aPageEndsAfterALimitedAmountOfWork() {
+        // The lookup of each stream reads this large entry.
+        Append append = client.append(prefix).event(EventData.of("T", "a/b", new byte[400_000]));
+        for (int i = 1; i < 60; i++) {
+            append.stream(prefix + i).event(event(i));
+        }
+        append.partitionKey(prefix).send();
+
+        assertThat(pages(1_000))
+                .allMatch(page -> page.streams().size() < 60)
+                .flatMap(StreamPage::streams)
+                .hasSize(60)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void invalidTokensAndLimitsAreRefused() {
+        assertThatThrownBy(() -> client.streams("", "-1:0", 1)).hasMessageContaining("page_token");
+        assertThatThrownBy(() -> client.streams("", "", -1)).hasMessageContaining("limit");
+    }
+}
