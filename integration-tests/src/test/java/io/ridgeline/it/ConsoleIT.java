@@ -351,6 +351,20 @@ class ConsoleIT {
 
     @Test
     @Order(Order.DEFAULT + 1)
+    void aLayoutChangeNeedsTheVersionOfItsDryRun() {
+        awaitAnswer(
+                admin,
+                "operation",
+                "{'operation':'balance', 'execute':true, 'token':'99'}",
+                "COMMAND_REFUSED");
+        Browser browser = enterToken(admin, "operations?operation=balance");
+        dryRun(browser);
+        browser.press("#execute");
+        browser.awaitText("#outcome", "Done", "Layout version 1");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 2)
     void aSlowDiskIsShownAtTheTop() {
         Browser browser = enterToken(admin, "overview");
         browser.awaitCount(".node", 3);
@@ -358,13 +372,13 @@ class ConsoleIT {
             ScheduledFuture<?> _ =
                     load.scheduleWithFixedDelay(
                             ConsoleIT::appendSomewhere, 0, 20, TimeUnit.MILLISECONDS);
-            // WARM
+
             try (SlowDisk _ = new SlowDisk(FOLDER, cluster.node(2), Duration.ofMillis(200))) {
                 browser.awaitText("#findings", "Disk slow: n2", "DISK_SLOW", "Next step");
                 browser.awaitText("[data-node=n2] .facts .warning", "Disk sync");
                 browser.awaitCount("history-chart canvas", 3);
                 browser.awaitText("#phases", "fsync", "n2");
-                // WAIT
+
                 browser.screenshot("overview");
                 browser.resize(390, 1600);
                 assertThat(browser.evaluate("document.documentElement.scrollWidth").asInt())
@@ -380,7 +394,7 @@ class ConsoleIT {
     }
 
     @Test
-    @Order(Order.DEFAULT + 2)
+    @Order(Order.DEFAULT + 3)
     void theLiveTailAndTheMapSurviveAKilledNode() {
         Browser browser = enterToken(admin, "events?type=Shipped");
         browser.press("[name=live]");

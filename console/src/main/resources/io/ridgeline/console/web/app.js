@@ -90,7 +90,8 @@ function signIn({ token }) {
 
 function signOut() {
   forgetToken();
-  location.reload();
+  session = loginError = null;
+  checkLogin();
 }
 
 function toggleTheme() {

@@ -3,6 +3,7 @@ import { poll } from './api.js';
 
 const HISTORY_SECONDS = 300;
 const GAP_SECONDS = 10;
+const OUTDATED_MILLIS = 60_000;
 const COLOURS = ['#3b82f6', '#14a89a', '#a66cf0', '#e0609f', '#7f9c1e', '#2aa5d6', '#a97c50', '#7c8aa5'];
 
 /** Returns the state of the cluster, which is updated every second. */
@@ -24,11 +25,12 @@ export function watchCluster({ signal, update }) {
 
 /** Takes each partition from the coordinator with the highest epoch, or else from any replica. */
 function partitionsOf(reports) {
-  const all = reports.flatMap((report) => report.partitions);
+  const all = reports.flatMap(({ node, partitions }) => partitions.map((each) => ({ ...each, node })));
   return [...Map.groupBy(all, (each) => each.partition).values()]
     .map((views) => {
       views.sort((a, b) => b.epoch - a.epoch);
-      return views.find((view) => view.role === 'COORDINATING') ?? { ...views[0], coordinator: '' };
+      const replicas = views.map(({ node }) => ({ node, entries: 0, seconds: 0, degraded: 'UNKNOWN' }));
+      return views.find((view) => view.role === 'COORDINATING') ?? { ...views[0], coordinator: '', replicas };
     })
     .sort((a, b) => a.partition - b.partition);
 }
@@ -41,6 +43,11 @@ function findingsOf({ items, failures }) {
       const nextStep = 'Check that the node runs, and that this node can reach its port for clients and trusts its certificate.';
       all.push({ code: 'NO_ANSWER', critical: false, node, partitions: [], message, nextStep });
     }
+  }
+  const newest = Math.max(...items.map((report) => report.timeMillis));
+  for (const { node } of items.filter((report) => newest - report.timeMillis > OUTDATED_MILLIS)) {
+    const message = 'its report is more than a minute older than those of other nodes';
+    all.push({ code: 'REPORT_OUTDATED', critical: false, node, partitions: [], message, nextStep: 'Check its log, its disk and its clock.' });
   }
   return [...Map.groupBy(all, (each) => `${each.code} ${each.node}`).values()]
     .map((same) => ({ ...same[0], partitions: [...new Set(same.flatMap((each) => each.partitions))].sort((a, b) => a - b) }))

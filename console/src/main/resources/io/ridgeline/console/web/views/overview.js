@@ -58,7 +58,7 @@ function finding(found, cluster) {
     <article class="notice finding ${toneOf([found])}">
       <div>
         <h2>${title}${found.node && `: ${found.node}`} <code>${found.code}</code> ${found.critical ? badge('critical', 'critical') : nothing}</h2>
-        <p>${sentence(found.message)}</p>
+        <p>${sentence(found.message)}.</p>
         <p><strong>Next step:</strong> ${withCommands(found.nextStep)}</p>
       </div>
       ${shortcut(found, cluster.nodes)}
