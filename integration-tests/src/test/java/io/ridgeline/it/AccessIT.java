@@ -508,6 +508,13 @@ class AccessIT {
         try (RidgelineClient client = client().token(signed(claims)).build()) {
             client.append("alice").event("Happened", "{}").send();
         }
+        management()
+                .header("Authorization", "Bearer " + signed(claims))
+                .header("X-Ridgeline-Console", "true")
+                .body("{\"stream\": \"alice\"}")
+                .post("/console/api/events")
+                .then()
+                .statusCode(200);
     }
 
     private static long epochSeconds() {

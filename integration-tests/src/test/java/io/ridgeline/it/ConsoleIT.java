@@ -43,6 +43,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -240,6 +241,16 @@ class ConsoleIT {
     }
 
     @Test
+    void coordinatorsCanBeMoved() {
+        awaitAnswer(
+                admin,
+                "operation",
+                "{'operation':'transfer', 'partitions':'4, 5', 'node':'n3', 'execute':true}",
+                "Partition 4: n3 is the coordinator",
+                "Partition 5: n3 is the coordinator");
+    }
+
+    @Test
     void aReaderSeesOnlyItsEvents() {
         Browser browser = enterToken("wrong", "events");
         browser.awaitText("[role=alert]", "No user has this token");
@@ -421,5 +432,26 @@ class ConsoleIT {
             // Leaving the tail has ended its subscription.
             browser.awaitCount(ROWS, 1);
         }
+    }
+
+    @Test
+    @Tag("long")
+    @Order(Order.DEFAULT + 4)
+    void aLostQuorumIsRecoveredOnlyWithTheTokenOfADryRun() {
+        Browser browser = enterToken(admin, "overview");
+        cluster.nodes().stream().skip(1).forEach(Node::kill);
+        browser.awaitText("#findings", "PARTITION_UNAVAILABLE");
+        awaitAnswer(
+                admin,
+                "operation",
+                "{'operation':'recover', 'partitions':'1', 'reason':'fire', 'execute':true}",
+                "repeat the dry run");
+        browser.open(console() + "#/operations?operation=recover&partitions=1&reason=fire");
+        dryRun(browser);
+        browser.type("#understood", " ");
+        browser.press("#execute");
+        browser.awaitText("#outcome", "Done", "Partition 1: continues");
+        browser.press("nav [href$=overview]");
+        browser.awaitText("[data-node=n1]", "Coordinates 1 of 32");
     }
 }

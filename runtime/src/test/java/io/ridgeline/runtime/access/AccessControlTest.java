@@ -15,6 +15,7 @@ import java.security.KeyPairGenerator;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,5 +128,16 @@ class AccessControlTest {
                         + "\n-----END PUBLIC KEY-----\n");
         access.refresh();
         assertThat(access.authenticate(token("a.b.c")).toString()).contains("signature");
+    }
+
+    @Test
+    void certificatesAreIgnoredWithoutAnAuthorityForClients() throws IOException {
+        Path file =
+                Files.writeString(
+                        folder.resolve("users"), "olga.roles=admin\nolga.certificate=CN=olga");
+        AccessControl access =
+                AccessControl.of(config(Map.of("ridgeline.auth.users", file.toString())));
+        assertThat(access.authenticate(new Credentials("", new X500Principal("CN=olga"))))
+                .isInstanceOf(Authentication.Denied.class);
     }
 }
