@@ -28,7 +28,7 @@ import java.util.function.Function;
 /// The nodes that the client calls check the roles.
 @Singleton
 final class ConsoleApi {
-    /// Pages of other origins can send this header only after a CORS preflight, which always fails.
+    /// Forms and links cannot send this header. Scripts can, but their browser names their origin.
     private static final String CSRF_HEADER = "X-Ridgeline-Console";
 
     private final Node node;
@@ -95,9 +95,7 @@ final class ConsoleApi {
     }
 
     private void requireOwnPage(HttpServerRequest request) {
-        String site = request.getHeader("Sec-Fetch-Site");
-        if (request.getHeader(CSRF_HEADER) == null
-                || (site != null && !site.equals("same-origin"))) {
+        if (request.getHeader(CSRF_HEADER) == null || !isSameOrigin(request)) {
             throw new ConsoleError(
                     ErrorCode.PERMISSION_DENIED,
                     "only the console's own page may send this request; programs use the gRPC API");
@@ -109,6 +107,28 @@ final class ConsoleApi {
                     ErrorCode.PERMISSION_DENIED,
                     "this host name is not known; use the IP address, or add the name to ridgeline.console.hosts");
         }
+    }
+
+    /// Quarkus grants every CORS preflight on the management port, so the browser stops nothing.
+    private static boolean isSameOrigin(HttpServerRequest request) {
+        // Browsers send this header only to secure addresses. It survives a proxy that changes the
+        // host.
+        String site = request.getHeader("Sec-Fetch-Site");
+        if (site != null) {
+            return site.equals("same-origin");
+        }
+        String origin = request.getHeader(HttpHeaders.ORIGIN);
+        if (origin == null) {
+            // Not a browser, which sends it with every POST.
+            return true;
+        }
+        HostAndPort own = request.authority();
+        return own != null
+                && origin.equalsIgnoreCase(
+                        request.scheme()
+                                + "://"
+                                + own.host()
+                                + (own.port() > 0 ? ":" + own.port() : ""));
     }
 
     private boolean isOwnHost(String host) {

@@ -7,7 +7,6 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.BodyHandler;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
@@ -16,7 +15,6 @@ import jakarta.inject.Singleton;
 @Singleton
 final class ConsoleRoutes {
     private static final String PATH = "/console/";
-    private static final int REQUEST_BYTES_MAX = 64 << 10;
 
     /// Allows only the page's own files. Only the templates of lit-html can become markup.
     private static final String CONTENT_SECURITY_POLICY =
@@ -40,7 +38,6 @@ final class ConsoleRoutes {
         // These routes precede the login of the management port, and pass no request on.
         router.post(PATH + "api/*")
                 .order(Integer.MIN_VALUE)
-                .handler(BodyHandler.create(false).setBodyLimit(REQUEST_BYTES_MAX))
                 .handler(context -> {
                     secure(context.response());
                     api.get().handle(context, pathBelow(PATH + "api/", context));
@@ -75,10 +72,11 @@ final class ConsoleRoutes {
     }
 
     private static HttpServerResponse secure(HttpServerResponse response) {
+        response.headers().remove(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN);
         return response.putHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY)
                 .putHeader("X-Content-Type-Options", "nosniff")
                 .putHeader("Cross-Origin-Resource-Policy", "same-origin")
-                .putHeader("Referrer-Policy", "no-referrer")
+                .putHeader("Referrer-Policy", "same-origin")
                 .putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
     }
 }

@@ -12,7 +12,12 @@ import org.jspecify.annotations.Nullable;
 /// The parameters of a request: a JSON object with texts. Invalid ones cause an
 /// [IllegalArgumentException].
 record Parameters(JsonObject json) {
+    private static final int BYTES_MAX = 64 << 10;
+
     static Parameters parse(@Nullable Buffer body) {
+        if (body != null && body.length() > BYTES_MAX) {
+            throw new IllegalArgumentException("the request exceeds 64 KiB; use shorter values");
+        }
         try {
             return new Parameters(body == null ? new JsonObject() : new JsonObject(body));
         } catch (DecodeException e) {

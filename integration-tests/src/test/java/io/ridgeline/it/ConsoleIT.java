@@ -8,10 +8,12 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.restassured.RestAssured;
+import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.StreamPage;
 import io.ridgeline.client.Subscription;
 import io.ridgeline.it.process.Browser;
 import io.ridgeline.it.process.Certificates;
@@ -28,6 +30,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -251,6 +254,35 @@ class ConsoleIT {
     }
 
     @Test
+    void aPageOfStreamsEndsAfterALimitedAmountOfWork() {
+        // The lookup of each stream reads this large entry.
+        Append append =
+                client.append("bulk-0")
+                        .partitionKey("bulk")
+                        .event(EventData.of("T", "a/b", new byte[400_000]));
+        for (int i = 1; i < 60; i++) {
+            append.stream("bulk-" + i).event("T", "{}");
+        }
+        append.send();
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .untilAsserted(() ->
+                        assertThat(streamPages("bulk-"))
+                                .allMatch(page -> page.streams().size() < 60)
+                                .flatMap(StreamPage::streams)
+                                .hasSize(60)
+                                .doesNotHaveDuplicates());
+    }
+
+    private static List<StreamPage> streamPages(String prefix) {
+        List<StreamPage> pages = new ArrayList<>(List.of(client.streams(prefix, "", 1_000)));
+        while (!pages.getLast().nextPageToken().isEmpty()) {
+            pages.add(client.streams(prefix, pages.getLast().nextPageToken(), 1_000));
+        }
+        return pages;
+    }
+
+    @Test
     void aReaderSeesOnlyItsEvents() {
         Browser browser = enterToken("wrong", "events");
         browser.awaitText("[role=alert]", "No user has this token");
@@ -335,7 +367,7 @@ class ConsoleIT {
     }
 
     @Test
-    void withoutLoginsOnlyKnownHostNamesWork() {
+    void withoutLoginsOtherSitesAndHostNamesAreRefused() {
         Browser browser = browser();
         try (Node open =
                 Node.on(TestEnvironment.folder(ConsoleIT.class, "open").resolve("data"))
@@ -345,6 +377,23 @@ class ConsoleIT {
             browser.awaitText("[role=alert]", "ridgeline.console.hosts");
             browser.open("http://known.test:%d/console".formatted(open.managementPort()));
             browser.awaitText("[data-node=n1]", "Coordinates 32 of 32");
+
+            // A page of another site, without the content security policy of the console.
+            browser.open("http://other.test:%d/q/health/live".formatted(open.managementPort()));
+            browser.evaluate(
+"""
+fetch(arguments[0], {method: 'POST', headers: {'X-Ridgeline-Console': 'true'},
+    body: '{"operation": "balance", "execute": true, "token": 0}'}).catch(() => null)\
+""",
+                    "http://known.test:%d/console/api/operation".formatted(open.managementPort()));
+            assertThat(
+                            open.admin()
+                                    .listAuditRecords(ListAuditRecordsRequest.getDefaultInstance())
+                                    .getRecordsList())
+                    .isEmpty();
+            Awaitility.await("the browser's report")
+                    .atMost(PATIENCE)
+                    .until(() -> browser.errors().toString().contains("CORS"));
         }
     }
 

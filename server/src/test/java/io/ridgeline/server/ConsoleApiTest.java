@@ -32,11 +32,14 @@ class ConsoleApiTest {
         request().post(SESSION).then().statusCode(403);
         request().get(SESSION).then().statusCode(404);
         fromPage().header("Sec-Fetch-Site", "same-site").post(SESSION).then().statusCode(403);
-        request()
-                .header("Origin", "http://other.test")
-                .header("Access-Control-Request-Method", "POST")
-                .options(SESSION)
+        for (String origin : List.of("http://other.test", "http://localhost:1", "null")) {
+            fromPage().header("Origin", origin).post(SESSION).then().statusCode(403);
+        }
+        fromPage()
+                .header("Origin", "http://localhost:" + TestNode.managementPort())
+                .post(SESSION)
                 .then()
+                .statusCode(200)
                 .header("Access-Control-Allow-Origin", (String) null);
     }
 

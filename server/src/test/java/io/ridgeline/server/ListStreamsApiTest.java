@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quarkus.test.common.QuarkusTestResource;
 import io.quarkus.test.junit.QuarkusTest;
-import io.ridgeline.client.Append;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.StreamPage;
@@ -74,22 +73,6 @@ class ListStreamsApiTest {
                             new StreamPage.Summary(b, "k", shared, 1, 2, Instant.ofEpochSecond(6)),
                             new StreamPage.Summary(a, a, own, 0, 1, Instant.ofEpochSecond(7)));
         }
-    }
-
-    @Test
-    void aPageEndsAfterALimitedAmountOfWork() {
-        // The lookup of each stream reads this large entry.
-        Append append = client.append(prefix).event(EventData.of("T", "a/b", new byte[400_000]));
-        for (int i = 1; i < 60; i++) {
-            append.stream(prefix + i).event(event(i));
-        }
-        append.partitionKey(prefix).send();
-
-        assertThat(pages(1_000))
-                .allMatch(page -> page.streams().size() < 60)
-                .flatMap(StreamPage::streams)
-                .hasSize(60)
-                .doesNotHaveDuplicates();
     }
 
     @Test
