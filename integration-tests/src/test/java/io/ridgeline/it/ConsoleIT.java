@@ -55,7 +55,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleIT {
     private static final Path FOLDER = TestEnvironment.folder(ConsoleIT.class, "cluster");
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
     private static final String ROWS = ".scroll tbody tr";
     private static final int ORDER_EVENTS = 70;
