@@ -501,6 +501,6 @@ fetch(arguments[0], {method: 'POST', headers: {'X-Ridgeline-Console': 'true'},
         browser.press("#execute");
         browser.awaitText("#outcome", "Done", "Partition 1: continues");
         browser.press("nav [href$=overview]");
-        browser.awaitText("[data-node=n1]", "Coordinates 1 of 32");
+        browser.awaitText("#findings", "QUORUM_REDUCED");
     }
 }
