@@ -171,6 +171,10 @@ class MonitoringIT {
                             .append(Requests.append(Requests.event("stalled", "Seen", "{}")));
             awaitFinding(1, "DISK_STALLED");
             eventually(() ->
+                    cluster.node(2)
+                            .events()
+                            .append(Requests.append(Requests.event("stalled", "Missed", "{}"))));
+            eventually(() ->
                     assertThat(cli().lines("partition", "list"))
                             .anySatisfy(partition -> {
                                 assertThat(partition.at("/lastTakeover/cause").asText())

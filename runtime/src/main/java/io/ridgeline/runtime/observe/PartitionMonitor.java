@@ -22,6 +22,11 @@ final class PartitionMonitor {
     private final Timeline indexes = new Timeline();
     private final Timeline sequences = new Timeline();
     private final Map<NodeId, Trend> trends = new HashMap<>();
+
+    /// The end of this log when the node of each replica was last alive, or else when it was first
+    /// seen.
+    private final Map<NodeId, Long> lastIndexWhileAlive = new HashMap<>();
+
     private PartitionStatus status;
     private long sampledAt;
     private long availableAt;
@@ -57,6 +62,10 @@ final class PartitionMonitor {
         Map<NodeId, Trend> before = Map.copyOf(trends);
         trends.clear();
         for (ReplicaStatus replica : status.replicas()) {
+            lastIndexWhileAlive.merge(
+                    replica.node(),
+                    status.last().index(),
+                    (old, now) -> replica.alive() ? now : Math.min(old, now));
             if (coordinates() && replica.alive() && lagSeconds(replica) > 0) {
                 trends.put(replica.node(), trend(before.get(replica.node()), replica.lagEntries()));
             }
@@ -108,7 +117,15 @@ final class PartitionMonitor {
     }
 
     private double lagSeconds(ReplicaStatus replica) {
-        return indexes.ageSeconds(replica.durableIndex() + 1, sampledAt);
+        return indexes.ageSeconds(storedIndex(replica) + 1, sampledAt);
+    }
+
+    /// A new coordinator has no position of a replica that was already silent. That one lacks at
+    /// least the entries since then.
+    private long storedIndex(ReplicaStatus replica) {
+        return replica.durableIndex() > 0 || replica.alive()
+                ? replica.durableIndex()
+                : lastIndexWhileAlive.getOrDefault(replica.node(), 0L);
     }
 
     private double unconfirmedSeconds() {
@@ -176,7 +193,7 @@ final class PartitionMonitor {
         if (coordinates()) {
             takeovers.last(status.partition()).ifPresent(details::setLastTakeover);
             for (ReplicaStatus replica : status.replicas()) {
-                long entries = replica.lagEntries();
+                long entries = status.last().index() - storedIndex(replica);
                 details.addReplicas(
                         ReplicaLag.newBuilder()
                                 .setNode(replica.node().name())

@@ -2,11 +2,17 @@ package io.ridgeline.runtime.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ridgeline.api.v1.ReplicaLag;
 import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionStatus.Degradation;
 import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
 import io.ridgeline.engine.QuorumInUse;
 import io.ridgeline.engine.Role;
+import io.ridgeline.runtime.shard.EntrySizes;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.shard.PartitionTable;
+import io.ridgeline.runtime.shard.QuietLoop;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.LogPosition;
@@ -136,5 +142,24 @@ class PartitionMonitorTest {
                                                 10 * t,
                                                 true)))
                 .containsExactly("REPLICA_LAGGING b");
+    }
+
+    @Test
+    void theLagOfALostCoordinatorCountsFromItsLoss() {
+        PartitionStatus following = status(Role.FOLLOWING, 1_000, 1_000, -1, true);
+        PartitionMonitor monitor = new PartitionMonitor(following, Duration.ofSeconds(10), 0);
+        monitor.update(following, 0);
+        for (int second = 100; second <= 102; second++) {
+            monitor.update(
+                    status(Role.COORDINATING, 1_005, 1_005, 0, false),
+                    TimeUnit.SECONDS.toNanos(second));
+        }
+        Partition other = QuietLoop.partition(new PartitionId(0));
+        EntrySizes sizes =
+                new EntrySizes(
+                        new PartitionTable(QuietLoop.CLUSTER, List.of(other), _ -> other.id()));
+        assertThat(monitor.describe(sizes, new Takeovers(new SimpleMeterRegistry())).getReplicas(1))
+                .returns(5L, ReplicaLag::getEntries)
+                .returns(2.0, ReplicaLag::getSeconds);
     }
 }
