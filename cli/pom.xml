@@ -32,6 +32,13 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <!-- The charts of bench reports. -->
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>uplot</artifactId>
+      <version>${uplot.version}</version>
+      <scope>runtime</scope>
+    </dependency>
     <!-- The event store in memory. -->
     <dependency>
       <groupId>io.ridgeline</groupId>
@@ -59,7 +66,10 @@
 
   <build>
     <resources>
-      <!-- Contains only the version number. -->
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- Contains only version numbers. -->
       <resource>
         <directory>src/main/filtered</directory>
         <filtering>true</filtering>
@@ -162,6 +172,8 @@
               <buildArgs>
                 <buildArg>-R:MaxHeapSize=256m</buildArg>
                 <buildArg>-H:IncludeResources=io/ridgeline/cli/version.txt</buildArg>
+                <buildArg>-H:IncludeResources=io/ridgeline/cli/bench/.*[.](html|txt)</buildArg>
+                <buildArg>-H:IncludeResources=META-INF/resources/webjars/uplot/.*(LICENSE|min[.]js|min[.]css)</buildArg>
                 <!-- As in the start script: otherwise, Netty causes warnings. -->
                 <buildArg>--enable-native-access=ALL-UNNAMED</buildArg>
                 <buildArg>-J--sun-misc-unsafe-memory-access=allow</buildArg>

@@ -1,13 +1,21 @@
 package io.ridgeline.cli;
 
 import io.ridgeline.cli.bench.Bench;
+import io.ridgeline.cli.bench.BenchReport;
 import io.ridgeline.cli.bench.BenchResult;
+import io.ridgeline.cli.bench.DevNodeControl;
+import io.ridgeline.cli.bench.MixedBench;
 import io.ridgeline.cli.json.JsonLines;
 import io.ridgeline.client.RidgelineClient;
-import java.util.LinkedHashMap;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,6 +38,12 @@ import picocli.CommandLine.Spec;
             "streams: each caller reads whole streams of --events events. Every stream is",
             "         read once and then repeatedly. The first run writes the streams. To",
             "         measure cold reads, restart the nodes and run the same command again.",
+            "mixed:   --rate appends and --reads reads of a stream's last 10 events per",
+            "         second, while --subscribers receive all new events.",
+            "",
+            "--report measures appends of 64 B to 64 KiB with 1 to 512 callers, and a mix.",
+            "It can write several GB. In a cluster of 'ridgeline dev', it also kills a node",
+            "and starts it again.",
             "",
             "With --rate, append and bulk send events at fixed times, whether or not earlier",
             "ones have been answered, and the latency counts from the time at which an append",
@@ -42,7 +56,8 @@ final class BenchCommand implements Callable<Integer> {
         append,
         bulk,
         read,
-        streams
+        streams,
+        mixed
     }
 
     private static final double WARM_UP_SECONDS = 3;
@@ -55,7 +70,10 @@ final class BenchCommand implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "append|bulk|read|streams", description = "What to measure.")
+    @Parameters(
+            paramLabel = "append|bulk|read|streams|mixed",
+            arity = "0..1",
+            description = "What to measure.")
     What what = What.append;
 
     @Option(
@@ -116,11 +134,37 @@ final class BenchCommand implements Callable<Integer> {
     @Option(names = "--blocking", description = "Use a blocking thread for each caller of append.")
     boolean blocking;
 
+    @Option(
+            names = "--reads",
+            paramLabel = "N",
+            description = "For mixed: the reads per second (as --rate).")
+    @Nullable Integer reads;
+
+    @Option(
+            names = "--subscribers",
+            paramLabel = "K",
+            defaultValue = "1",
+            description = "For mixed: the number of subscribers (${DEFAULT-VALUE}).")
+    int subscribers = 1;
+
+    @Option(
+            names = "--report",
+            paramLabel = "FILE",
+            description = "Run a series of measurements, and write an HTML page with charts.")
+    @Nullable Path report;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "For --report: the folder of 'ridgeline dev' (./cluster).")
+    Path devFolder = Path.of("cluster");
+
     @SuppressWarnings("NullAway.Init") // set by picocli
     BenchCommand() {}
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws InterruptedException, IOException {
+        requireMatchingOptions();
         require(callers > 0 && callers <= 100_000, "--callers must be a number from 1 to 100000");
         require(size >= 0 && size <= 1 << 20, "--size must be a number from 0 to 1048576");
         require(seconds > 0 && seconds <= 86_400, "--seconds must be above 0 and at most a day");
@@ -136,8 +180,8 @@ final class BenchCommand implements Callable<Integer> {
         if (rate != null) {
             require(rate > 0 && rate <= 1_000_000, "--rate must be a number from 1 to 1000000");
             require(
-                    what == What.append || what == What.bulk,
-                    "--rate works with append and bulk only");
+                    what == What.append || what == What.bulk || what == What.mixed,
+                    "--rate works with append, bulk and mixed only");
             require(
                     !spec.commandLine().getParseResult().hasMatchedOption("--callers") && !blocking,
                     "--rate has no callers that wait for answers: omit --callers and --blocking");
@@ -149,13 +193,15 @@ final class BenchCommand implements Callable<Integer> {
         }
         List<BenchResult> results;
         try (RidgelineClient client = server.connectPatiently(terminal)) {
-            Bench bench = new Bench(client, callers, size, warmUpSeconds, seconds, streams);
-            results =
-                    rate != null
-                            ? List.of(bench.appendAtRate(rate, what == What.bulk ? batch : 1))
-                            : measure(bench);
+            if (report != null) {
+                writeReport(report, client, warmUpSeconds, terminal);
+                return 0;
+            }
+            results = measure(client, warmUpSeconds);
         }
-        if (common.json) {
+        if (what == What.mixed) {
+            printMixed(results, terminal);
+        } else if (common.json) {
             printJson(results, terminal);
         } else {
             print(results, terminal);
@@ -163,12 +209,114 @@ final class BenchCommand implements Callable<Integer> {
         return 0;
     }
 
-    private List<BenchResult> measure(Bench bench) {
+    private void requireMatchingOptions() {
+        require(
+                (report == null) == spec.commandLine().getParseResult().hasMatchedPositional(0),
+                "give either one of append, bulk, read, streams and mixed, or --report");
+        require(
+                report == null
+                        || !hasAny(
+                                "--callers",
+                                "--size",
+                                "--rate",
+                                "--blocking",
+                                "--batch",
+                                "--events"),
+                "--report chooses the load itself; only --seconds, --warm-up and --streams change it");
+        require(report != null || !hasAny("--data"), "--data needs --report");
+        require(
+                what == What.mixed || !hasAny("--reads", "--subscribers"),
+                "--reads and --subscribers work with mixed only");
+        require(what != What.mixed || rate != null, "mixed needs --rate");
+        require(
+                reads == null || (reads >= 0 && reads <= 1_000_000),
+                "--reads must be a number from 0 to 1000000");
+        require(
+                subscribers >= 0 && subscribers <= 1_000,
+                "--subscribers must be a number from 0 to 1000");
+    }
+
+    private boolean hasAny(String... options) {
+        return Stream.of(options).anyMatch(spec.commandLine().getParseResult()::hasMatchedOption);
+    }
+
+    private void writeReport(
+            Path file, RidgelineClient client, double warmUpSeconds, Terminal terminal)
+            throws IOException, InterruptedException {
+        DevNodeControl victim = DevNodeControl.find(devFolder, client.status()).orElse(null);
+        require(
+                victim != null || !hasAny("--data"),
+                "--data: the servers are not a healthy cluster of three or more nodes that 'ridgeline dev' runs in "
+                        + devFolder);
+        // Fails before the measurements if the file cannot be written.
+        Files.write(file, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Map<String, Object> results =
+                new BenchReport(
+                                client,
+                                warmUpSeconds,
+                                seconds,
+                                streams,
+                                common.json ? line -> {} : terminal.err()::println)
+                        .measure(victim);
+        Files.writeString(file, BenchReport.html(results));
+        if (common.json) {
+            printFields(results, terminal);
+        } else {
+            terminal.line("wrote " + file);
+        }
+    }
+
+    private static void printFields(Map<String, Object> fields, Terminal terminal) {
+        JsonLines out = new JsonLines(terminal.out());
+        out.fields(fields);
+        out.flush();
+    }
+
+    private void printMixed(List<BenchResult> results, Terminal terminal) {
+        if (common.json) {
+            results.forEach(result -> printFields(result.operationFields(), terminal));
+            return;
+        }
+        Style style = terminal.outStyle();
+        terminal.line(
+                style.bold(
+                        "%,.0f appends/s, %,.0f reads/s, %,.0f deliveries/s"
+                                .formatted(
+                                        results.get(0).perSecond(),
+                                        results.get(1).perSecond(),
+                                        results.get(2).perSecond())));
+        printLatencies(results, terminal);
+        for (BenchResult result : results) {
+            if (result.notSentEvents() > 0) {
+                terminal.line(
+                        style.bad(
+                                "The %s rate was not reached: %,d were still due at the end (the latency excludes these)."
+                                        .formatted(result.unit(), result.notSentEvents())));
+            }
+        }
+    }
+
+    private List<BenchResult> measure(RidgelineClient client, double warmUpSeconds)
+            throws InterruptedException {
+        Bench bench = new Bench(client, callers, size, warmUpSeconds, seconds, streams);
+        if (rate != null && what != What.mixed) {
+            return List.of(bench.appendAtRate(rate, what == What.bulk ? batch : 1));
+        }
         return switch (what) {
             case append -> List.of(blocking ? bench.appendBlocking() : bench.append());
             case bulk -> List.of(bench.bulk(batch));
             case read -> List.of(bench.read());
             case streams -> bench.readStreams(events);
+            case mixed -> {
+                int appends = Objects.requireNonNull(rate);
+                yield new MixedBench(client, size, streams)
+                        .run(
+                                appends,
+                                reads == null ? appends : reads,
+                                subscribers,
+                                warmUpSeconds,
+                                seconds);
+            }
         };
     }
 
@@ -180,13 +328,7 @@ final class BenchCommand implements Callable<Integer> {
 
     private void printJson(List<BenchResult> results, Terminal terminal) {
         BenchResult result = results.getLast();
-        Map<String, Number> numbers = new LinkedHashMap<>();
-        numbers.put("perSecond", Math.round(result.perSecond() * 10) / 10.0);
-        numbers.put("p50Micros", result.p50Micros());
-        numbers.put("p99Micros", result.p99Micros());
-        numbers.put("p999Micros", result.p999Micros());
-        numbers.put("maxMicros", result.maxMicros());
-        numbers.put("errors", result.errors());
+        Map<String, Object> numbers = result.fields();
         if (rate != null) {
             numbers.put("rate", rate);
             numbers.put("lateEvents", result.lateEvents());
@@ -200,9 +342,7 @@ final class BenchCommand implements Callable<Integer> {
             numbers.put("firstMaxMicros", first.maxMicros());
             numbers.put("firstErrors", first.errors());
         }
-        JsonLines lines = new JsonLines(terminal.out());
-        lines.numbers(numbers);
-        lines.flush();
+        printFields(numbers, terminal);
     }
 
     private void print(List<BenchResult> results, Terminal terminal) {
@@ -210,6 +350,18 @@ final class BenchCommand implements Callable<Integer> {
         double perSecond = results.getLast().perSecond();
         String due = rate == null ? "" : " of %,d".formatted(rate);
         terminal.line(style.bold("%,.0f%s events/s".formatted(perSecond, due)));
+        printLatencies(results, terminal);
+        BenchResult result = results.getLast();
+        if (rate != null && result.perSecond() < RATE_REACHED * rate) {
+            String behind =
+                    "The rate was not reached: at the end, %,d events had no answer yet, and %,d had not been sent (the latency excludes these)."
+                            .formatted(result.lateEvents(), result.notSentEvents());
+            terminal.line(style.bad(behind));
+        }
+    }
+
+    private static void printLatencies(List<BenchResult> results, Terminal terminal) {
+        Style style = terminal.outStyle();
         Table table = new Table("latency of", "p50 µs", "p99 µs", "p99.9 µs", "max µs", "errors");
         for (BenchResult result : results) {
             table.row(
@@ -224,13 +376,6 @@ final class BenchCommand implements Callable<Integer> {
         for (BenchResult result : results) {
             result.errorsByCode()
                     .forEach((code, count) -> terminal.line(style.bad(count + " × " + code)));
-        }
-        BenchResult result = results.getLast();
-        if (rate != null && result.perSecond() < RATE_REACHED * rate) {
-            String behind =
-                    "The rate was not reached: at the end, %,d events had no answer yet, and %,d had not been sent (the latency excludes these)."
-                            .formatted(result.lateEvents(), result.notSentEvents());
-            terminal.line(style.bad(behind));
         }
     }
 }

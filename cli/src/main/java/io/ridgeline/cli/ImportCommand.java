@@ -150,7 +150,7 @@ final class ImportCommand implements Callable<Integer> {
             }
             numbers.put("seconds", Math.round(seconds * 1_000) / 1_000.0);
             JsonLines lines = new JsonLines(terminal.out());
-            lines.numbers(numbers);
+            lines.fields(numbers);
             lines.flush();
             return;
         }

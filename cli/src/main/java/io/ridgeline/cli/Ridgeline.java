@@ -34,6 +34,8 @@ import picocli.CommandLine.Spec;
             PartitionCommand.class,
             EventCommand.class,
             UpgradeCommand.class,
+            BackupCommand.class,
+            RestoreCommand.class,
             BenchCommand.class,
             ServerCommands.Config.class,
             ServerCommands.Providers.class,

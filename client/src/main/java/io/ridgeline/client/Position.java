@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// A place in several partitions: what was seen of each. A checkpoint of a subscription, or what a
 /// read must at least show. [#toString] and [#parse] are a stable form to store.
 ///
-/// A position is good for its own cluster only. Others refuse it with [ErrorCode#HISTORY_MISMATCH],
-/// and so does a cluster that was restored from a copy without the events up to there.
+/// A position is good for its own cluster, and for those that were restored from a backup with the
+/// events up to there. Others refuse it with [ErrorCode#HISTORY_MISMATCH].
 ///
 /// @param cluster the id of the cluster; null if it is not known, and is not to be checked
 /// @param partitions per partition the last sequence that was seen; those that are not named are at

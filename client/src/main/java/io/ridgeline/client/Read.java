@@ -8,6 +8,7 @@ import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.client.internal.Cursor;
 import io.ridgeline.client.internal.Failure;
+import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.Feed;
 import io.ridgeline.client.internal.FeedFactory;
 import io.ridgeline.client.internal.PositionCodec;
@@ -117,6 +118,11 @@ public final class Read {
         Position begin = after == null ? Position.START : after;
         if (backward && after != null) {
             throw new IllegalStateException("a read from behind a position goes forward only");
+        }
+        try {
+            atLeast = feeds.adopt(atLeast);
+        } catch (FailureException e) {
+            throw RidgelineException.of(e.failure());
         }
         Cursor cursor = new Cursor(feeds.session(), source, from, begin, backward, true);
         // The feed requests the events that the iterator still needs, and the iterator reads the

@@ -251,6 +251,11 @@ public final class RidgelineClient implements AutoCloseable {
         return new Monitoring(unaryCalls);
     }
 
+    /// {@return the calls for backup and restore}
+    public Backups backups() {
+        return new Backups(unaryCalls, nodes);
+    }
+
     /// {@return the commands for operators}
     public Operations operations() {
         return operations;

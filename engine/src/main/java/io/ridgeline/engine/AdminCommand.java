@@ -2,7 +2,10 @@ package io.ridgeline.engine;
 
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.LogPosition;
+import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /// A command of an operator, to the coordinator of a partition unless it says otherwise.
@@ -85,4 +88,33 @@ public sealed interface AdminCommand {
     /// @param expectedLast the end of this log, up to which the operator has exported it
     record Rejoin(PartitionId partition, LogPosition expectedLast, Consumer<CommandResult> reply)
             implements AdminCommand {}
+
+    /// A step of restoring a partition from a backup. Each one can be repeated.
+    sealed interface RestoreStep extends AdminCommand {}
+
+    /// Reserves a partition without events for a restore, by a configuration entry.
+    ///
+    /// @param skipped the skipped events among those that will be restored
+    /// @param dryRun whether to check the command without executing it
+    record BeginRestore(
+            PartitionId partition,
+            Origin origin,
+            SkippedEvents skipped,
+            boolean dryRun,
+            Consumer<CommandResult> reply)
+            implements RestoreStep {}
+
+    /// Appends transactions with the sequences and versions that they have.
+    ///
+    /// @param transactions at least one; the events before the first must be confirmed
+    record RestoreTransactions(
+            PartitionId partition,
+            UUID restoreId,
+            List<Transaction> transactions,
+            Consumer<CommandResult> reply)
+            implements RestoreStep {}
+
+    /// Opens a restored partition to clients, by a configuration entry.
+    record FinishRestore(PartitionId partition, UUID restoreId, Consumer<CommandResult> reply)
+            implements RestoreStep {}
 }

@@ -128,6 +128,9 @@ public sealed interface EngineEvent {
     /// An event is hidden from readers from now on.
     record Skipped(PartitionId partition, long sequence) implements EngineEvent {}
 
+    /// The restore of the partition from a backup has begun, or is finished.
+    record RestoreChanged(PartitionId partition, boolean finished) implements EngineEvent {}
+
     /// The log uses a newer version from now on.
     record LogVersionRaised(PartitionId partition, int version) implements EngineEvent {}
 

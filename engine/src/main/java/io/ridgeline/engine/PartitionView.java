@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param readable whether the replica serves reads; not while it is damaged, drained or fenced
 /// @param skipped the events for which readers get a placeholder
 /// @param forks the last-resort recoveries, oldest first
+/// @param origin null unless the partition was restored from a backup
 public record PartitionView(
         @Nullable NodeId coordinator,
         long epoch,
@@ -24,7 +25,12 @@ public record PartitionView(
         boolean readable,
         SkippedEvents skipped,
         List<Fork> forks,
-        QuorumInUse quorum) {
+        QuorumInUse quorum,
+        @Nullable Origin origin) {
+    /// {@return whether a restore has begun, and is not known to be finished}
+    public boolean isRestoring() {
+        return origin != null && !origin.finished();
+    }
 
     /// {@return the last sequence up to which positions of a history are valid here; −1 for none}
     public long lastSharedSequence(int otherHistory) {
@@ -43,6 +49,7 @@ public record PartitionView(
                 false,
                 skipped,
                 forks,
-                quorum);
+                quorum,
+                origin);
     }
 }

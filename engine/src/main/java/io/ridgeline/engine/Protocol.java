@@ -14,6 +14,9 @@ public final class Protocol {
     /// replicas and forks.
     public static final int MEMBERSHIP_CHANGES = 2;
 
+    /// The first log version whose configuration can contain an [Origin].
+    public static final int RESTORES = 2;
+
     /// The supported versions. A release that raises the highest one keeps the one before, so that
     /// nodes can be upgraded one after the other.
     public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 2);

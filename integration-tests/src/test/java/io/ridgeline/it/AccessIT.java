@@ -32,10 +32,13 @@ import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.AdminGrpc.AdminBlockingStub;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AuditRecord;
+import io.ridgeline.api.v1.BeginRestoreRequest;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc.EventStoreBlockingStub;
 import io.ridgeline.api.v1.ExportReplicaRequest;
+import io.ridgeline.api.v1.FinishRestoreRequest;
 import io.ridgeline.api.v1.FinishUpgradeRequest;
+import io.ridgeline.api.v1.GetBackupPointRequest;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.GetRoutingRequest;
 import io.ridgeline.api.v1.GetStatusRequest;
@@ -45,7 +48,9 @@ import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.api.v1.ReadStreamRequest;
+import io.ridgeline.api.v1.ReadTransactionsRequest;
 import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.api.v1.RestoreTransactionsRequest;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
@@ -340,6 +345,28 @@ class AccessIT {
         ExportReplicaRequest export = ExportReplicaRequest.newBuilder().setNode("n1").build();
         isDenied(Status.Code.PERMISSION_DENIED, () -> operator.exportReplica(export));
         isDenied(Status.Code.FAILED_PRECONDITION, () -> admin(admin).exportReplica(export));
+    }
+
+    @Test
+    void aBackupNeedsAccessToAllEventsAndARestoreTheRightToWriteThem() {
+        AdminBlockingStub operator = admin(addUser("no-backup", "--role", "operator"));
+        AdminBlockingStub backup = admin(addUser("backup", "--role", "operator,reader"));
+        GetBackupPointRequest point = GetBackupPointRequest.getDefaultInstance();
+        isDenied(Status.Code.PERMISSION_DENIED, () -> operator.getBackupPoint(point));
+        isDenied(
+                Status.Code.PERMISSION_DENIED,
+                () -> operator.readTransactions(ReadTransactionsRequest.getDefaultInstance()));
+        backup.getBackupPoint(point);
+
+        BeginRestoreRequest begin = BeginRestoreRequest.getDefaultInstance();
+        isDenied(Status.Code.PERMISSION_DENIED, () -> backup.beginRestore(begin));
+        isDenied(
+                Status.Code.PERMISSION_DENIED,
+                () -> backup.restoreTransactions(RestoreTransactionsRequest.getDefaultInstance()));
+        isDenied(
+                Status.Code.PERMISSION_DENIED,
+                () -> backup.finishRestore(FinishRestoreRequest.getDefaultInstance()));
+        isDenied(Status.Code.INVALID_ARGUMENT, () -> admin(admin).beginRestore(begin));
     }
 
     @Test

@@ -86,7 +86,7 @@ public final class Bench {
         }
     }
 
-    private static byte[] json(int sizeBytes) {
+    static byte[] json(int sizeBytes) {
         String text = "x".repeat(Math.max(0, sizeBytes - 2));
         return ("\"" + text + "\"")
                 .substring(0, Math.max(0, sizeBytes))
@@ -123,8 +123,7 @@ public final class Bench {
         startWarmUp();
         String unit = batch == 1 ? "append" : "transaction of " + batch;
         Stopwatch stopwatch = new Stopwatch(warmUpSeconds / 2, seconds, unit);
-        long bytes = (long) batch * (data.length + EVENT_OVERHEAD_BYTES);
-        OpenLoop loop = new OpenLoop(Math.clamp(IN_FLIGHT_BYTES_MAX / bytes, 1, IN_FLIGHT_MAX));
+        OpenLoop loop = appendLoop(batch, data.length);
         double perSecond = (double) eventsPerSecond / batch;
         LongFunction<CompletableFuture<?>> append =
                 due ->
@@ -132,12 +131,13 @@ public final class Bench {
                                 .sendAsync()
                                 .whenComplete(
                                         (result, failed) -> stopwatch.ended(due, batch, failed));
-        long start = stopwatch.startNanos();
-        // Appends that are late at the end of the warm-up do not delay the measured ones further.
-        var _ = loop.run(System.nanoTime(), start, perSecond, append);
-        long notStarted = loop.run(start, stopwatch.endNanos(), perSecond, append);
-        loop.awaitAll();
+        long notStarted = loop.measure(stopwatch, perSecond, append);
         return stopwatch.result(notStarted * batch);
+    }
+
+    static OpenLoop appendLoop(int batch, int sizeBytes) {
+        long bytes = (long) batch * (sizeBytes + EVENT_OVERHEAD_BYTES);
+        return new OpenLoop(Math.clamp(IN_FLIGHT_BYTES_MAX / bytes, 1, IN_FLIGHT_MAX));
     }
 
     /// Spends the first half of the warm-up with many callers.

@@ -1,6 +1,7 @@
 package io.ridgeline.cli.bench;
 
 import io.ridgeline.client.ErrorCode;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// The result of a benchmark, as its callers see it.
@@ -30,5 +31,26 @@ public record BenchResult(
     /// Copies the map.
     public BenchResult {
         errorsByCode = Map.copyOf(errorsByCode);
+    }
+
+    /// {@return the main values, under their names in JSON; the map can be changed}
+    public Map<String, Object> fields() {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("perSecond", Math.round(perSecond * 10) / 10.0);
+        fields.put("p50Micros", p50Micros);
+        fields.put("p99Micros", p99Micros);
+        fields.put("p999Micros", p999Micros);
+        fields.put("maxMicros", maxMicros);
+        fields.put("errors", errors);
+        return fields;
+    }
+
+    /// {@return the values of one of several operations at a fixed rate, with its name}
+    public Map<String, Object> operationFields() {
+        Map<String, Object> fields = fields();
+        fields.put("operation", unit);
+        fields.put("late", lateEvents);
+        fields.put("notSent", notSentEvents);
+        return fields;
     }
 }

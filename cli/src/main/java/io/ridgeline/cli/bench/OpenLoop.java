@@ -46,6 +46,21 @@ final class OpenLoop {
         return 0;
     }
 
+    /// Runs operations during the warm-up and the measurement of a stopwatch, and waits for their
+    /// end.
+    ///
+    /// @return the number of measured operations that were due, but not started
+    long measure(
+            Stopwatch stopwatch, double perSecond, LongFunction<CompletableFuture<?>> operation)
+            throws InterruptedException {
+        // Operations that are late at the end of the warm-up do not delay the measured ones
+        // further.
+        var _ = run(System.nanoTime(), stopwatch.startNanos(), perSecond, operation);
+        long notStarted = run(stopwatch.startNanos(), stopwatch.endNanos(), perSecond, operation);
+        awaitAll();
+        return notStarted;
+    }
+
     /// Waits until all operations have ended.
     void awaitAll() throws InterruptedException {
         room.acquire(inFlightMax);

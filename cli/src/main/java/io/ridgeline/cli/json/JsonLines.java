@@ -445,10 +445,11 @@ public final class JsonLines {
         });
     }
 
-    /// Prints numbers in the order of the map.
-    public void numbers(Map<String, Number> numbers) {
+    /// Prints fields in the order of the map. Values other than numbers, booleans, lists and maps
+    /// become strings.
+    public void fields(Map<String, ?> fields) {
         object(() -> {
-            for (Map.Entry<String, Number> entry : numbers.entrySet()) {
+            for (Map.Entry<String, ?> entry : fields.entrySet()) {
                 write(json, entry.getKey(), entry.getValue());
             }
         });
@@ -475,7 +476,26 @@ public final class JsonLines {
 
     private static void write(JsonGenerator json, String name, Object value) throws IOException {
         json.writeFieldName(name);
+        writeValue(json, value);
+    }
+
+    private static void writeValue(JsonGenerator json, Object value) throws IOException {
         switch (value) {
+            case Boolean flag -> json.writeBoolean(flag);
+            case List<?> list -> {
+                json.writeStartArray();
+                for (Object each : list) {
+                    writeValue(json, each);
+                }
+                json.writeEndArray();
+            }
+            case Map<?, ?> map -> {
+                json.writeStartObject();
+                for (Map.Entry<?, ?> each : map.entrySet()) {
+                    write(json, each.getKey().toString(), each.getValue());
+                }
+                json.writeEndObject();
+            }
             case Long number -> json.writeNumber(number);
             case Integer number -> json.writeNumber(number);
             case Double number -> json.writeNumber(number);

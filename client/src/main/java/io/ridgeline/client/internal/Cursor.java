@@ -167,6 +167,13 @@ public final class Cursor {
         }
     }
 
+    /// Replaces the position at which the reader started.
+    void replacePosition(Position position) {
+        seen.clear();
+        cluster = null;
+        accept(position);
+    }
+
     /// Moves to a checkpoint. All events up to there were sent, or did not match.
     public void accept(Position checkpoint) {
         if (checkpoint.cluster() != null) {

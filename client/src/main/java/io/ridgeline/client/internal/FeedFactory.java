@@ -1,6 +1,11 @@
 package io.ridgeline.client.internal;
 
+import io.ridgeline.api.v1.ReadAllRequest;
+import io.ridgeline.client.Position;
 import io.ridgeline.client.Source;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
 
 /// Opens the feeds of reads and subscriptions.
 ///
@@ -17,6 +22,50 @@ public record FeedFactory(
     /// @param cursor the progress of the reader
     /// @param endless whether the feed continues after the last event, and retries without a limit
     public Feed open(Cursor cursor, Feed.Request request, boolean endless) {
+        return new RestoredPositionFeed(
+                this, cursor, openSource(cursor, request, endless), endless);
+    }
+
+    /// {@return a position that can be merged with those of this client} Blocks to check one of
+    /// another cluster.
+    ///
+    /// @throws FailureException unless this cluster has the events up to the position
+    public Position adopt(Position position) {
+        if (!isOfOtherCluster(position)) {
+            return position;
+        }
+        try (Feed empty = openCheck(position)) {
+            empty.next();
+        }
+        return inThisCluster(position);
+    }
+
+    boolean isOfOtherCluster(Position position) {
+        UUID own = session.cluster().id();
+        return own != null && position.cluster() != null && !own.equals(position.cluster());
+    }
+
+    /// {@return a read without messages, which fails if a partition refuses the position}
+    Feed openCheck(Position position) {
+        ReadAllRequest request =
+                ReadAllRequest.newBuilder()
+                        .setAfter(PositionCodec.encode(position))
+                        .setLimit(0)
+                        .build();
+        return openSource(
+                new Cursor(session, Source.all(), null, position, false, true),
+                partitions -> request.toBuilder().addAllPartitions(partitions).build(),
+                false);
+    }
+
+    /// Translates a checked position of the original cluster. Restored events belong to history 0.
+    Position inThisCluster(Position position) {
+        SortedMap<Integer, Position.Place> places = new TreeMap<>(position.partitions());
+        places.replaceAll((partition, place) -> new Position.Place(0, place.sequence()));
+        return new Position(session.cluster().id(), places);
+    }
+
+    private Feed openSource(Cursor cursor, Feed.Request request, boolean endless) {
         Source source = cursor.source;
         if (source instanceof Source.OneStream one) {
             return fromSingleNode(

@@ -167,7 +167,13 @@ public final class UnaryCalls {
     ///
     /// @return fails with [Outcome#UNKNOWN] if any attempt may have taken effect
     public <Q, R> CompletableFuture<R> command(MethodDescriptor<Q, R> method, Q request) {
-        return start(new Call<>(method, request, NodeSelector.coordinator(nodes), true));
+        return command(method, request, NodeSelector.coordinator(nodes));
+    }
+
+    /// Sends a command with a selector that may know the coordinator from an earlier one.
+    public <Q, R> CompletableFuture<R> command(
+            MethodDescriptor<Q, R> method, Q request, NodeSelector candidates) {
+        return start(new Call<>(method, request, candidates, true));
     }
 
     /// Sends a command once to the node with a name, at whichever known address it answers.

@@ -1,6 +1,7 @@
 package io.ridgeline.engine.log;
 
 import io.ridgeline.engine.Fork;
+import io.ridgeline.engine.Origin;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.SkippedEvent;
 import io.ridgeline.engine.SkippedEvents;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// string partition key, a string stream, a varint version, 16 bytes of id and a string reason;
 /// varint number of suspensions, each a string node, 16 bytes of storage id and a flag; varint
 /// number of forks, each two varint histories, a zigzag sequence, a u64 time and a string reason.
+/// Only in a restored partition: 16 bytes of restore id, a zigzag sequence, varint number of
+/// ancestors, each 16 bytes of cluster id, a varint history and a zigzag sequence; a flag.
 ///
 /// The log version is there twice, because the first release refuses other numbers than 1 in the
 /// first place only. If it read a newer configuration, its next one would lack what it does not
@@ -35,16 +38,19 @@ import org.jspecify.annotations.Nullable;
 /// @param logVersion the version of the log from this entry on
 /// @param skipped all skipped events, so that the last configuration is complete (S1)
 /// @param forks all last-resort recoveries, oldest first
+/// @param origin null unless the partition was restored from a backup
 public record Configuration(
         List<Member> members,
         Quorum quorum,
         int logVersion,
         SkippedEvents skipped,
         List<Suspension> suspensions,
-        List<Fork> forks) {
+        List<Fork> forks,
+        @Nullable Origin origin) {
     private static final int SKIPPED_BYTES_MIN = 21;
     private static final int SUSPENSION_BYTES_MIN = 19;
     private static final int FORK_BYTES_MIN = 12;
+    private static final int ANCESTOR_BYTES_MIN = 18;
 
     public Configuration {
         members = members.stream().sorted(Comparator.comparing(Member::node)).toList();
@@ -58,7 +64,7 @@ public record Configuration(
 
     /// Creates the first configuration of a log.
     public Configuration(List<Member> members, Quorum quorum, int logVersion) {
-        this(members, quorum, logVersion, SkippedEvents.NONE, List.of(), List.of());
+        this(members, quorum, logVersion, SkippedEvents.NONE, List.of(), List.of(), null);
     }
 
     /// {@return the storage id under which a node counts; null if it is no member}
@@ -119,14 +125,14 @@ public record Configuration(
         Configuration revoked = readmitting(suspension.node(), Member.NO_STORAGE);
         List<Suspension> more = new ArrayList<>(revoked.suspensions);
         more.add(suspension);
-        return new Configuration(revoked.members, quorum, logVersion, skipped, more, forks);
+        return new Configuration(revoked.members, quorum, logVersion, skipped, more, forks, origin);
     }
 
     /// {@return the same configuration without the suspension of a node}
     public Configuration resuming(NodeId node) {
         List<Suspension> others =
                 suspensions.stream().filter(each -> !each.node().equals(node)).toList();
-        return new Configuration(members, quorum, logVersion, skipped, others, forks);
+        return new Configuration(members, quorum, logVersion, skipped, others, forks, origin);
     }
 
     /// {@return the first configuration of a new history, which has a single member}
@@ -139,12 +145,14 @@ public record Configuration(
                 Math.max(logVersion, Protocol.MEMBERSHIP_CHANGES),
                 skipped,
                 List.of(),
-                more);
+                more,
+                origin);
     }
 
     /// {@return the same configuration with other members}
     public Configuration withMembers(List<Member> others, Quorum otherQuorum) {
-        return new Configuration(others, otherQuorum, logVersion, skipped, suspensions, forks);
+        return new Configuration(
+                others, otherQuorum, logVersion, skipped, suspensions, forks, origin);
     }
 
     /// {@return the same members with another quorum}
@@ -154,13 +162,19 @@ public record Configuration(
 
     /// {@return the same members with another log version}
     public Configuration withLogVersion(int other) {
-        return new Configuration(members, quorum, other, skipped, suspensions, forks);
+        return new Configuration(members, quorum, other, skipped, suspensions, forks, origin);
+    }
+
+    /// {@return the same members with the origin and the skipped events of a backup}
+    public Configuration restoring(Origin other, SkippedEvents otherSkipped) {
+        return new Configuration(
+                members, quorum, logVersion, otherSkipped, suspensions, forks, other);
     }
 
     /// {@return the same members with another skipped event}
     public Configuration skipping(SkippedEvent event) {
         return new Configuration(
-                members, quorum, logVersion, skipped.with(event), suspensions, forks);
+                members, quorum, logVersion, skipped.with(event), suspensions, forks, origin);
     }
 
     /// {@return the payload}
@@ -204,6 +218,17 @@ public record Configuration(
                 out.string(fork.reason());
             }
         }
+        if (origin != null) {
+            out.uuid(origin.restoreId());
+            out.zigzag(origin.lastSequence());
+            out.varint(origin.ancestors().size());
+            for (Origin.Ancestor ancestor : origin.ancestors()) {
+                out.uuid(ancestor.cluster());
+                out.varint(ancestor.history());
+                out.zigzag(ancestor.lastSequence());
+            }
+            out.u8(origin.finished() ? 1 : 0);
+        }
         return out.finish();
     }
 
@@ -227,7 +252,7 @@ public record Configuration(
         in.small();
         in.small();
         return new Configuration(
-                members, quorum, logVersion, skipped(in), suspensions(in), forks(in));
+                members, quorum, logVersion, skipped(in), suspensions(in), forks(in), origin(in));
     }
 
     private static SkippedEvents skipped(ByteReader in) {
@@ -259,5 +284,18 @@ public record Configuration(
             forks.add(new Fork(in.small(), in.small(), in.zigzag(), in.u64(), in.string()));
         }
         return forks;
+    }
+
+    private static @Nullable Origin origin(ByteReader in) {
+        if (in.remaining() == 0) {
+            return null;
+        }
+        UUID restoreId = in.uuid();
+        long lastSequence = in.zigzag();
+        List<Origin.Ancestor> ancestors = new ArrayList<>();
+        for (int left = in.count(ANCESTOR_BYTES_MIN); left > 0; left--) {
+            ancestors.add(new Origin.Ancestor(in.uuid(), in.small(), in.zigzag()));
+        }
+        return new Origin(restoreId, lastSequence, ancestors, in.flag());
     }
 }

@@ -3,6 +3,7 @@ package io.ridgeline.engine.log;
 import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.Fork;
+import io.ridgeline.engine.Origin;
 import io.ridgeline.engine.Placement;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.ProtocolViolation;
@@ -29,6 +30,7 @@ import io.ridgeline.spi.storage.StorageException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// Everything that a replica remembers: its log, the promised epoch, how far the log is durable and
 /// confirmed, and the members that count. All arithmetic with indexes is done here.
@@ -513,6 +515,11 @@ public final class ReplicaLog {
     /// {@return the events that readers do not see}
     public SkippedEvents skipped() {
         return memberships.isEmpty() ? SkippedEvents.NONE : memberships.confirmed().skipped();
+    }
+
+    /// {@return the confirmed origin; null unless the partition was restored from a backup}
+    public @Nullable Origin origin() {
+        return memberships.isEmpty() ? null : memberships.confirmed().origin();
     }
 
     /// {@return the configurations that count}

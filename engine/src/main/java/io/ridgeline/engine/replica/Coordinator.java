@@ -19,6 +19,7 @@ import io.ridgeline.engine.coordinator.MemberChanges;
 import io.ridgeline.engine.coordinator.Progress;
 import io.ridgeline.engine.coordinator.QuorumAdaptation;
 import io.ridgeline.engine.coordinator.Replication;
+import io.ridgeline.engine.coordinator.Restore;
 import io.ridgeline.engine.coordinator.Rounds;
 import io.ridgeline.engine.coordinator.Sequencer;
 import io.ridgeline.engine.coordinator.Suspensions;
@@ -68,6 +69,7 @@ final class Coordinator extends RoleState {
     private final MemberChanges memberChanges;
     private final Suspensions suspensions;
     private final LogVersionUpgrade upgrade;
+    private final Restore restore;
     private final Transfer transfer;
     private final Failback failback;
 
@@ -111,6 +113,7 @@ final class Coordinator extends RoleState {
                         replica.quorumContact);
         this.configurationChanges = new ConfigurationChanges(log, host, sequencer);
         this.upgrade = new LogVersionUpgrade(log, host, replica.detector, configurationChanges);
+        this.restore = new Restore(log, host, replication, configurationChanges);
         this.transfer = new Transfer(log, host);
         this.failback =
                 new Failback(
@@ -172,6 +175,13 @@ final class Coordinator extends RoleState {
             request.answer(new AppendResult.Stopping(host.partition()));
             return;
         }
+        if (restore.isActive()) {
+            request.answer(
+                    new AppendResult.Stopped(
+                            host.partition(),
+                            "it is being restored; wait for 'ridgeline restore', or repeat it"));
+            return;
+        }
         try {
             sequencer.decide(request, available);
         } catch (StorageException e) {
@@ -217,6 +227,9 @@ final class Coordinator extends RoleState {
             case AdminCommand.SkipEvent skip -> configurationChanges.onSkip(skip);
             case AdminCommand.FinishUpgrade finish -> upgrade.onCommand(finish);
             case AdminCommand.ChangeReplica change -> suspensions.onCommand(change);
+            case AdminCommand.RestoreStep step ->
+                    restore.onCommand(
+                            step, available && !transfer.isActive() && !host.isShuttingDown());
             case AdminCommand.SyncReplica _ -> command.reply().accept(new CommandResult.Done());
             case AdminCommand.Recover _, AdminCommand.Rejoin _ ->
                     throw log.violation("not a command for a role: " + command);
@@ -354,6 +367,7 @@ final class Coordinator extends RoleState {
             failback.begin(reason);
         }
         configurationChanges.onConfirmed(watermark);
+        restore.onConfirmed(watermark);
         deferredReplies.release(watermark, rounds.answered());
         if (countedConfiguration != log.memberships().firstIndex()) {
             countedConfiguration = log.memberships().firstIndex();
@@ -514,6 +528,7 @@ final class Coordinator extends RoleState {
         endReplies(Cause.DEPOSED);
         configurationChanges.end("deposed");
         transfer.end(successor);
+        restore.end("deposed");
         transfer.takeHeld().forEach(replica.role()::hold);
     }
 
@@ -531,6 +546,7 @@ final class Coordinator extends RoleState {
         }
         endReplies(cause);
         configurationChanges.end("stopped");
+        restore.end("stopped");
         transfer.end(null);
         for (ExecuteTransaction request : transfer.takeHeld()) {
             request.answer(new AppendResult.Stopped(host.partition(), cause.name()));

@@ -766,7 +766,8 @@ public final class PartitionReplica {
                 log.isReadable() && log.isInService() && heardHistory <= log.history(),
                 log.skipped(),
                 log.forks(),
-                log.quorumInUse());
+                log.quorumInUse(),
+                log.origin());
     }
 
     /// {@return the state of this replica for operators}

@@ -77,7 +77,19 @@ public final class CallAccess {
     /// @param method the name of the method, for the error
     /// @throws RefusedException if not
     public void requireAllEvents(String method) {
-        if (!user.has(Permission.READ) || !user.streamPrefixes().isEmpty()) {
+        requireAllStreams(Permission.READ, method);
+    }
+
+    /// Checks that an operator may also write to all streams.
+    ///
+    /// @param method the name of the method, for the error
+    /// @throws RefusedException if not
+    public void requireAllWrites(String method) {
+        requireAllStreams(Permission.WRITE, method);
+    }
+
+    private void requireAllStreams(Permission permission, String method) {
+        if (!user.has(permission) || !user.streamPrefixes().isEmpty()) {
             Refusal refusal =
                     AccessRefusals.missingRole(user.name(), method, Role.ADMIN.toString());
             onDenied.accept("user " + user.name(), refusal.message());

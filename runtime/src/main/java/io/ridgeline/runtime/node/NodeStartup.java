@@ -3,6 +3,7 @@ package io.ridgeline.runtime.node;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.ShardSettings;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.runtime.backup.TimeMarks;
 import io.ridgeline.runtime.cluster.ClockOffsets;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.cluster.ClusterRecord;
@@ -201,6 +202,8 @@ final class NodeStartup {
                         Objects.requireNonNull(opened.getIncludingSystem(ClusterLayout.SYSTEM)),
                         survey);
         layoutService.start();
+        TimeMarks timeMarks = new TimeMarks(configuration.dataFolder(), opened);
+        timeMarks.start();
         return new RunningNode(
                 self,
                 storage,
@@ -210,7 +213,8 @@ final class NodeStartup {
                 dispatcher,
                 loops,
                 opened,
-                layoutService);
+                layoutService,
+                timeMarks);
     }
 
     private ClusterLayout adopt(ClusterLayout layout, Peers peers) {

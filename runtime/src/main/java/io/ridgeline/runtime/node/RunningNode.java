@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.node;
 
+import io.ridgeline.runtime.backup.TimeMarks;
 import io.ridgeline.runtime.cluster.ClockOffsets;
 import io.ridgeline.runtime.cluster.Peers;
 import io.ridgeline.runtime.layout.LayoutService;
@@ -35,6 +36,7 @@ public final class RunningNode {
     private final List<ShardLoop> loops;
     private final PartitionTable partitions;
     private final LayoutService layouts;
+    private final TimeMarks timeMarks;
 
     RunningNode(
             Incarnation self,
@@ -45,7 +47,9 @@ public final class RunningNode {
             PeerMessageDispatcher dispatcher,
             List<ShardLoop> loops,
             PartitionTable partitions,
-            LayoutService layouts) {
+            LayoutService layouts,
+            TimeMarks timeMarks) {
+        this.timeMarks = timeMarks;
         this.layouts = layouts;
         this.self = self;
         this.storage = storage;
@@ -72,6 +76,11 @@ public final class RunningNode {
     /// {@return the layout of the cluster, and its changes}
     public LayoutService layouts() {
         return layouts;
+    }
+
+    /// {@return the time marks of this node}
+    public TimeMarks timeMarks() {
+        return timeMarks;
     }
 
     /// {@return the loops, one for each bucket}
@@ -158,6 +167,7 @@ public final class RunningNode {
     /// @return whether all loops ended within the grace period
     boolean stopLoops(Duration grace) {
         layouts.close();
+        timeMarks.close();
         loops.forEach(loop -> loop.stop(grace.toNanos()));
         // A loop ends by itself after the grace period, unless a stalled disk blocks it.
         long deadline = System.nanoTime() + grace.toNanos() + TimeUnit.SECONDS.toNanos(1);

@@ -162,6 +162,11 @@ final class EngineEventLogger {
                                     + TimeUnit.NANOSECONDS.toMillis(e.nanos())
                                     + " ms, by garbage collection or an overloaded machine");
             case EngineEvent.Skipped e -> warn("skipped event " + e.sequence() + " of {}");
+            case EngineEvent.RestoreChanged e ->
+                    info(
+                            e.finished()
+                                    ? "restored {} from a backup"
+                                    : "restoring {} from a backup; clients must wait until it is finished");
             case EngineEvent.LogVersionRaised e -> info("{}: the log uses version " + e.version());
             case EngineEvent.MembersChanged e -> info("{}: the replicas are " + e.members());
             case EngineEvent.ReplicaRemoved _ -> info("deleted the data of {} on this node");

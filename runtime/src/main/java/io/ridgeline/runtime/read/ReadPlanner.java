@@ -8,6 +8,7 @@ import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.engine.Origin;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -210,7 +211,7 @@ final class ReadPlanner {
     /// @throws RefusedException if the position belongs to another cluster or history
     SortedMap<PartitionId, Long> sequences(
             String field, Position position, Collection<Partition> selected) {
-        requireSameCluster(field, position);
+        UUID original = originalCluster(field, position, selected);
         Set<Partition> relevant = new HashSet<>(selected);
         SortedMap<PartitionId, Long> sequences = new TreeMap<>();
         for (PartitionPosition each : position.getPartitionsList()) {
@@ -218,7 +219,11 @@ final class ReadPlanner {
             if (!relevant.contains(partition)) {
                 continue;
             }
-            requireSameHistory(partition, each);
+            if (original == null) {
+                requireSameHistory(partition, each);
+            } else {
+                requireRestored(partition, original, each);
+            }
             if (each.getSequence() < -1) {
                 throw invalid(field + ".partitions.sequence", "is below -1");
             }
@@ -231,10 +236,12 @@ final class ReadPlanner {
         return sequences(field, position, List.of(partition)).getOrDefault(partition.id(), -1L);
     }
 
-    private void requireSameCluster(String field, Position position) {
+    /// {@return the cluster of a position if this one was restored from it; null if it is this one}
+    private @Nullable UUID originalCluster(
+            String field, Position position, Collection<Partition> selected) {
         ByteString id = position.getClusterId();
         if (id.isEmpty()) {
-            return;
+            return null;
         }
         if (id.size() != 2 * Long.BYTES) {
             throw invalid(field + ".cluster_id", "has " + id.size() + " bytes, expected 16");
@@ -242,8 +249,51 @@ final class ReadPlanner {
         ByteBuffer bytes = id.asReadOnlyByteBuffer();
         UUID given = new UUID(bytes.getLong(), bytes.getLong());
         UUID own = partitions.get().clusterId();
-        if (!given.equals(own)) {
+        if (given.equals(own)) {
+            return null;
+        }
+        List<Partition> served = selected.stream().filter(Partition::servesReads).toList();
+        if (served.isEmpty()) {
             throw new RefusedException(ReadRefusals.otherCluster(own, given));
+        }
+        for (Partition partition : served) {
+            PartitionView state = partition.published();
+            Origin origin = state.origin();
+            if (origin == null && mayHaveMissedRestore(state)) {
+                throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+            } else if (origin == null || !origin.descendsFrom(given)) {
+                throw new RefusedException(ReadRefusals.otherCluster(own, given));
+            }
+        }
+        return given;
+    }
+
+    /// Such a replica must not tell the caller to start again.
+    private static boolean mayHaveMissedRestore(PartitionView state) {
+        return !state.readable()
+                || (state.lastSequence() < 0
+                        && (state.coordinator() == null || state.watermark().index() == 0));
+    }
+
+    /// Checks that the event at a position of the original cluster was restored, and was not given
+    /// up since.
+    private static void requireRestored(
+            Partition partition, UUID original, PartitionPosition position) {
+        PartitionView state = partition.published();
+        Origin origin = state.origin();
+        if (origin == null) {
+            // The partition is not served here.
+            return;
+        }
+        long shared =
+                Math.min(
+                        origin.lastSharedSequence(original, position.getHistory()),
+                        state.lastSharedSequence(0));
+        if (position.getSequence() > shared) {
+            throw new RefusedException(
+                    state.readable()
+                            ? ReadRefusals.afterRestore(partition.id(), shared)
+                            : ReadRefusals.unreadable(partition.id()));
         }
     }
 
@@ -278,7 +328,7 @@ final class ReadPlanner {
         };
     }
 
-    private Partition partition(int number) {
+    Partition partition(int number) {
         PartitionId id = new PartitionId(number);
         Partition partition = partitions.get().get(id);
         if (partition == null) {
@@ -313,11 +363,13 @@ final class ReadPlanner {
 
     /// {@return the given partition}
     ///
-    /// @throws RefusedException if this node has no replica of it
+    /// @throws RefusedException if this node has no replica of it, or if it is being restored
     Partition requireLocal(Partition partition) {
         if (!partition.servesReads()) {
             throw new RefusedException(
                     ReadRefusals.notReplica(partition.id(), partition.replicas(), addresses));
+        } else if (partition.published().isRestoring()) {
+            throw new RefusedException(ReadRefusals.restoring(partition.id()));
         }
         return partition;
     }

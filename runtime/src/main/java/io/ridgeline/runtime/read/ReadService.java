@@ -133,6 +133,16 @@ public final class ReadService implements AutoCloseable {
         return new SubscribeCall(call, this, planner);
     }
 
+    /// {@return the reads for backups}
+    public BackupReads backups() {
+        return new BackupReads(
+                planner,
+                readIndexes,
+                executor,
+                settings.timeout(),
+                requirePartitions().clusterId());
+    }
+
     /// {@return the number of open subscriptions}
     public int subscriptions() {
         return subscriptions.size();

@@ -191,4 +191,29 @@ public final class ReadRefusals {
                         "fork_sequence",
                         Long.toString(forkSequence)));
     }
+
+    /// {@return the error for a partition whose restore is not finished}
+    public static Refusal restoring(PartitionId partition) {
+        return Refusal.of(
+                ErrorCode.NOT_READY,
+                "partition %s is being restored; wait for 'ridgeline restore', or repeat it"
+                        .formatted(partition),
+                Map.of("partition", partition.toString()));
+    }
+
+    /// {@return the error for a position of the original cluster whose event was not restored}
+    ///
+    /// @param sharedSequence the last sequence that both clusters share; -1 if there is none
+    public static Refusal afterRestore(PartitionId partition, long sharedSequence) {
+        return Refusal.of(
+                ErrorCode.HISTORY_MISMATCH,
+                ("partition %s was restored from a backup up to sequence %d, and the position lies after it: discard"
+                                + " everything that was derived from later events, and continue from an earlier checkpoint")
+                        .formatted(partition, sharedSequence),
+                Map.of(
+                        "partition",
+                        partition.toString(),
+                        "fork_sequence",
+                        Long.toString(sharedSequence)));
+    }
 }

@@ -4,6 +4,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
 import io.ridgeline.api.v1.AdminGrpc;
+import io.ridgeline.api.v1.BackupPoint;
+import io.ridgeline.api.v1.BeginRestoreRequest;
+import io.ridgeline.api.v1.BeginRestoreResponse;
 import io.ridgeline.api.v1.ChangeLayoutRequest;
 import io.ridgeline.api.v1.ChangeLayoutResponse;
 import io.ridgeline.api.v1.ChangeReplicaRequest;
@@ -11,8 +14,11 @@ import io.ridgeline.api.v1.ChangeReplicaResponse;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.ExportReplicaRequest;
 import io.ridgeline.api.v1.ExportReplicaResponse;
+import io.ridgeline.api.v1.FinishRestoreRequest;
+import io.ridgeline.api.v1.FinishRestoreResponse;
 import io.ridgeline.api.v1.FinishUpgradeRequest;
 import io.ridgeline.api.v1.FinishUpgradeResponse;
+import io.ridgeline.api.v1.GetBackupPointRequest;
 import io.ridgeline.api.v1.GetDiagnosticsRequest;
 import io.ridgeline.api.v1.GetDiagnosticsResponse;
 import io.ridgeline.api.v1.GetLayoutRequest;
@@ -24,16 +30,22 @@ import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.api.v1.ListAuditRecordsResponse;
 import io.ridgeline.api.v1.ListSubscribersRequest;
 import io.ridgeline.api.v1.ListSubscribersResponse;
+import io.ridgeline.api.v1.ListTimeMarksRequest;
 import io.ridgeline.api.v1.MemberStatus;
 import io.ridgeline.api.v1.NodeDetails;
+import io.ridgeline.api.v1.ReadTransactionsRequest;
 import io.ridgeline.api.v1.RecoverPartitionRequest;
 import io.ridgeline.api.v1.RecoverPartitionResponse;
 import io.ridgeline.api.v1.RejoinPartitionRequest;
 import io.ridgeline.api.v1.RejoinPartitionResponse;
+import io.ridgeline.api.v1.RestoreTransactionsRequest;
+import io.ridgeline.api.v1.RestoreTransactionsResponse;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SkipEventResponse;
 import io.ridgeline.api.v1.SyncReplicaRequest;
 import io.ridgeline.api.v1.SyncReplicaResponse;
+import io.ridgeline.api.v1.TimeMarkPage;
+import io.ridgeline.api.v1.TransactionPage;
 import io.ridgeline.api.v1.TransferPartitionRequest;
 import io.ridgeline.api.v1.TransferPartitionResponse;
 import io.ridgeline.api.v1.VerifyReplicaRequest;
@@ -72,6 +84,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     private final AccessControl access;
     private final MonitoringCalls monitoring;
     private final AuditLog audit;
+    private final BackupCalls backups;
     private final VerifyReplicaCalls verifications = new VerifyReplicaCalls();
 
     AdminService(Node node, AccessControl access, MonitoringCalls monitoring, AuditLog audit) {
@@ -79,6 +92,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         this.audit = audit;
         this.node = node;
         this.access = access;
+        this.backups = new BackupCalls(node, this::commands);
     }
 
     @Override
@@ -233,6 +247,43 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         LayoutCall.start(node, layouts -> layouts.change(request), audit.begin(request, observer));
     }
 
+    @Override
+    public void getBackupPoint(
+            GetBackupPointRequest request, StreamObserver<BackupPoint> observer) {
+        backups.point(request, observer);
+    }
+
+    @Override
+    public void readTransactions(
+            ReadTransactionsRequest request, StreamObserver<TransactionPage> observer) {
+        backups.transactions(request, observer);
+    }
+
+    @Override
+    public void listTimeMarks(ListTimeMarksRequest request, StreamObserver<TimeMarkPage> observer) {
+        backups.timeMarks(request, observer);
+    }
+
+    @Override
+    public void beginRestore(
+            BeginRestoreRequest request, StreamObserver<BeginRestoreResponse> observer) {
+        // Skipped events name their streams, which the audit log must not reveal.
+        backups.begin(request, audit.begin(request.toBuilder().clearSkipped().build(), observer));
+    }
+
+    @Override
+    public void restoreTransactions(
+            RestoreTransactionsRequest request,
+            StreamObserver<RestoreTransactionsResponse> observer) {
+        backups.restore(request, observer);
+    }
+
+    @Override
+    public void finishRestore(
+            FinishRestoreRequest request, StreamObserver<FinishRestoreResponse> observer) {
+        backups.finish(request, audit.begin(request, observer));
+    }
+
     /// Executes a command, and answers with the response or the reason for the failure.
     private <R> void execute(
             Function<OperatorCommands, CompletableFuture<Optional<Refusal>>> command,
@@ -285,6 +336,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             RunningNode running,
             SortedMap<PartitionId, io.ridgeline.engine.PartitionStatus> partitions) {
         GetStatusResponse.Builder response = nodeStatus().setCluster(running.clusterId());
+        BackupCalls.describeRestore(running.partitions(), response);
         partitions.forEach((id, each) -> {
             if (id.isSystem()) {
                 response.setSystemPartition(PartitionStatusMapper.toMessage(each));

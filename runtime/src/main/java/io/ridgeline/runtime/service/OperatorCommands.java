@@ -1,18 +1,24 @@
 package io.ridgeline.runtime.service;
 
+import io.ridgeline.api.v1.BeginRestoreRequest;
 import io.ridgeline.api.v1.ChangeReplicaRequest;
+import io.ridgeline.api.v1.FinishRestoreRequest;
 import io.ridgeline.api.v1.FinishUpgradeRequest;
 import io.ridgeline.api.v1.LogEnd;
 import io.ridgeline.api.v1.RecoverPartitionRequest;
 import io.ridgeline.api.v1.RejoinPartitionRequest;
+import io.ridgeline.api.v1.RestoreTransactionsRequest;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SyncReplicaRequest;
 import io.ridgeline.api.v1.TransferPartitionRequest;
 import io.ridgeline.engine.AdminCommand;
 import io.ridgeline.engine.CommandResult;
+import io.ridgeline.engine.Origin;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.Role;
+import io.ridgeline.engine.SkippedEvents;
+import io.ridgeline.runtime.backup.RestoreParser;
 import io.ridgeline.runtime.refusal.CommandRefusals;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -22,9 +28,12 @@ import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.ProtocolVersions;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.LogPosition;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -208,6 +217,48 @@ final class OperatorCommands {
         Partition partition = ownReplica(request.getPartition(), request.getNode());
         LogPosition end = position(request.getExpectedEnd());
         return start(partition, reply -> new AdminCommand.Rejoin(partition.id(), end, reply));
+    }
+
+    CompletableFuture<Optional<Refusal>> execute(BeginRestoreRequest request) {
+        Partition partition = restoreTarget(request.getPartition());
+        Origin origin = RestoreParser.origin(request);
+        SkippedEvents skipped = RestoreParser.skipped(request);
+        return start(
+                partition,
+                reply ->
+                        new AdminCommand.BeginRestore(
+                                partition.id(), origin, skipped, request.getDryRun(), reply));
+    }
+
+    CompletableFuture<Optional<Refusal>> execute(RestoreTransactionsRequest request) {
+        Partition partition = restoreTarget(request.getPartition());
+        UUID id = RestoreParser.restoreId(request.getRestoreId());
+        List<Transaction> transactions = RestoreParser.transactions(request, partitions);
+        return start(
+                partition,
+                reply ->
+                        new AdminCommand.RestoreTransactions(
+                                partition.id(), id, transactions, reply));
+    }
+
+    CompletableFuture<Optional<Refusal>> execute(FinishRestoreRequest request) {
+        Partition partition = restoreTarget(request.getPartition());
+        UUID id = RestoreParser.restoreId(request.getRestoreId());
+        return start(partition, reply -> new AdminCommand.FinishRestore(partition.id(), id, reply));
+    }
+
+    /// {@return the sequence after the last confirmed event of a partition}
+    long nextSequence(int number) {
+        return partition(number).published().lastSequence() + 1;
+    }
+
+    private Partition restoreTarget(int number) {
+        Partition partition = partition(number);
+        if (partition.id().isSystem()) {
+            throw new RefusedException(ReadRefusals.unknown(partition.id()));
+        }
+        requireLocal(partition);
+        return partition;
     }
 
     private CompletableFuture<Optional<Refusal>> start(

@@ -47,7 +47,8 @@ public final class Partition {
                     false,
                     SkippedEvents.NONE,
                     List.of(),
-                    QuorumInUse.UNKNOWN);
+                    QuorumInUse.UNKNOWN,
+                    null);
 
     Partition(PartitionId id, ShardLoop loop, List<NodeId> replicas, @Nullable LogReader reader) {
         this.id = id;

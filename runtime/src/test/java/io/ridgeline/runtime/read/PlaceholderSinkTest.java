@@ -74,7 +74,8 @@ class PlaceholderSinkTest {
                         true,
                         skipped,
                         List.of(),
-                        QuorumInUse.UNKNOWN));
+                        QuorumInUse.UNKNOWN,
+                        null));
     }
 
     /// Sends all events through a sink, and returns what arrives on the wire.

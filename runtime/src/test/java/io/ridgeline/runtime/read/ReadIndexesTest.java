@@ -83,7 +83,8 @@ class ReadIndexesTest {
                         true,
                         SkippedEvents.NONE,
                         List.of(),
-                        QuorumInUse.UNKNOWN));
+                        QuorumInUse.UNKNOWN,
+                        null));
     }
 
     private static ReadIndexResult notCoordinator(@Nullable NodeId coordinator) {

@@ -10,6 +10,7 @@ import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.engine.Fork;
+import io.ridgeline.engine.Origin;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.QuorumInUse;
 import io.ridgeline.engine.Role;
@@ -26,7 +27,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// The planner of node `a`. Partitions 0 and 1 have replicas only on node `b`.
@@ -122,6 +125,10 @@ class ReadPlannerTest {
 
     /// {@return a partition that this node has, too}
     private Partition local(int history, Fork... forks) {
+        return restored(null, history, forks);
+    }
+
+    private Partition restored(@Nullable Origin origin, int history, Fork... forks) {
         Partition partition =
                 QuietLoop.localPartition(FIRST, loop, List.of(new NodeId("a"), new NodeId("b")));
         QuietLoop.publish(
@@ -136,7 +143,8 @@ class ReadPlannerTest {
                         true,
                         SkippedEvents.NONE,
                         List.of(forks),
-                        QuorumInUse.UNKNOWN));
+                        QuorumInUse.UNKNOWN,
+                        origin));
         return partition;
     }
 
@@ -166,5 +174,36 @@ class ReadPlannerTest {
         assertRefused(
                 ErrorCode.INVALID_REQUEST,
                 () -> planner.plan(ReadStreamRequest.getDefaultInstance()));
+    }
+
+    @Test
+    void aPositionOfTheOriginalClusterIsValidUpToTheRestoreAndAnyLaterFork() {
+        Origin origin =
+                new Origin(
+                        new UUID(1, 1),
+                        20,
+                        List.of(new Origin.Ancestor(new UUID(0, 0), 5, 20)),
+                        true);
+        Partition partition = restored(origin, 0);
+        assertThat(originalSequences(partition, 5, 20)).isEqualTo(Map.of(FIRST, 20L));
+        assertRefused(ErrorCode.HISTORY_MISMATCH, () -> originalSequences(partition, 5, 21));
+        assertRefused(ErrorCode.HISTORY_MISMATCH, () -> originalSequences(partition, 0, 20));
+
+        Partition recovered = restored(origin, 7, new Fork(0, 7, 17, 0, ""));
+        assertThat(originalSequences(recovered, 5, 17)).isEqualTo(Map.of(FIRST, 17L));
+        assertRefused(ErrorCode.HISTORY_MISMATCH, () -> originalSequences(recovered, 5, 18));
+    }
+
+    private static Map<PartitionId, Long> originalSequences(
+            Partition partition, int history, long sequence) {
+        PartitionTable table =
+                new PartitionTable(QuietLoop.CLUSTER, List.of(partition), _ -> FIRST);
+        Position position =
+                Position.newBuilder()
+                        .setClusterId(ByteString.copyFrom(new byte[16]))
+                        .addPartitions(at(0, history, sequence))
+                        .build();
+        return new ReadPlanner(() -> table, _ -> "")
+                .sequences("after", position, List.of(partition));
     }
 }

@@ -135,7 +135,8 @@ class OperatorCommandsTest {
                         true,
                         SkippedEvents.NONE,
                         List.of(),
-                        QuorumInUse.UNKNOWN));
+                        QuorumInUse.UNKNOWN,
+                        null));
         loop.start();
         assertThat(codeOf(commands.execute(skip(1, 41)))).isEqualTo(ErrorCode.HISTORY_MISMATCH);
         assertThat(codeOf(commands.execute(skip(2, 42)))).isEqualTo(ErrorCode.NOT_FOUND);

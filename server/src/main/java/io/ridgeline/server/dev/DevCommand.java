@@ -27,6 +27,9 @@ public final class DevCommand {
     private static final long READY_SECONDS = 120;
     private static final String FAILURE = "failed: ";
 
+    /// Begins the request with which `ridgeline bench --report` takes a node down.
+    private static final String KILL = "kill ";
+
     private final DevArguments arguments;
     private final Path folder;
     private volatile boolean failed;
@@ -104,7 +107,13 @@ public final class DevCommand {
                 }
             }
             output.ready(all);
-            control.serve(request -> restart(request, nodes, supervisor, output));
+            control.serve(request -> {
+                if (request.startsWith(KILL)) {
+                    supervisor.kill(request.substring(KILL.length()));
+                    return "killed";
+                }
+                return restart(request, nodes, supervisor, output);
+            });
         }
         return OK;
     }

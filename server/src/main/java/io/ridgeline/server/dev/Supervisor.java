@@ -92,6 +92,14 @@ final class Supervisor {
         }
     }
 
+    /// Kills the process of a node, which is reported like any other death.
+    void kill(String node) {
+        Process process = running(node);
+        if (process != null) {
+            process.destroyForcibly().onExit().join();
+        }
+    }
+
     /// {@return whether the node has a running process}
     boolean runs(DevNode node) {
         return running(node.name()) != null;

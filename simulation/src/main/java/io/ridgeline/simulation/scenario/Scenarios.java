@@ -14,6 +14,7 @@ public final class Scenarios {
         all.addAll(MessageScenarios.all());
         all.addAll(MembershipScenarios.all());
         all.addAll(RecoveryScenarios.all());
+        all.addAll(RestoreScenarios.all());
         return all;
     }
 

@@ -68,7 +68,8 @@ class CheckerTest {
                         true,
                         SkippedEvents.NONE,
                         List.of(),
-                        QuorumInUse.UNKNOWN),
+                        QuorumInUse.UNKNOWN,
+                        null),
                 (_, at) -> prefixHashes[(int) at]);
     }
 

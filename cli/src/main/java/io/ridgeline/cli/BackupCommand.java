@@ -1,0 +1,147 @@
+package io.ridgeline.cli;
+
+import io.ridgeline.cli.backup.Backup;
+import io.ridgeline.cli.backup.BackupChain;
+import io.ridgeline.cli.backup.BackupException;
+import io.ridgeline.cli.backup.BackupFolder;
+import io.ridgeline.cli.backup.BackupWriter;
+import io.ridgeline.client.RidgelineClient;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+        name = "backup",
+        description = "Save a running cluster to a folder, and check its backups.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            BackupCommand.Create.class,
+            BackupCommand.ListBackups.class,
+            BackupCommand.Verify.class
+        })
+final class BackupCommand {
+    @Mixin CommonOptions common = new CommonOptions();
+
+    private static Map<String, Object> fields(Backup backup) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("backup", backup.number());
+        fields.put("time", backup.time());
+        fields.put("cluster", backup.cluster());
+        fields.put("partitions", backup.points().size());
+        fields.put("events", backup.events());
+        fields.put("addedEvents", backup.addedEvents());
+        fields.put("addedBytes", backup.addedBytes());
+        fields.put("position", backup.position());
+        return fields;
+    }
+
+    @Command(
+            name = "create",
+            description = "Save all events that were acknowledged so far.",
+            footer = {
+                "",
+                "Copies only the events that the folder lacks. If it is interrupted, repeat it."
+            })
+    static final class Create extends BackupSubcommand {
+        @Mixin ServerOptions server = new ServerOptions();
+
+        @Override
+        void run(BackupFolder folder) throws IOException {
+            BackupWriter.Result result;
+            try (RidgelineClient client = server.connectPatiently(terminal())) {
+                result = BackupWriter.create(client, folder, this::count);
+            }
+            Backup backup = result.backup();
+            if (common.json) {
+                Map<String, Object> fields = fields(backup);
+                fields.put("copiedEvents", counted());
+                fields.put("silentNodes", result.silentNodes());
+                printJson(fields);
+                return;
+            }
+            terminal()
+                    .line(
+                            "backup %d of %s is complete: %,d events, of which %,d are new (%,d bytes)"
+                                    .formatted(
+                                            backup.number(),
+                                            backup.time(),
+                                            backup.events(),
+                                            backup.addedEvents(),
+                                            backup.addedBytes()));
+            if (!result.silentNodes().isEmpty()) {
+                terminal()
+                        .line(
+                                "It has all events, but no time marks from %s; see 'ridgeline status'."
+                                        .formatted(String.join(", ", result.silentNodes())));
+            }
+        }
+    }
+
+    @Command(name = "list", description = "List the backups in a folder. Needs no cluster.")
+    static final class ListBackups extends BackupSubcommand {
+        @Override
+        void run(BackupFolder folder) {
+            BackupChain chain = new BackupChain(folder);
+            if (common.json) {
+                chain.backups().forEach(backup -> printJson(fields(backup)));
+            } else if (!chain.backups().isEmpty()) {
+                Table table = new Table("backup", "time", "events", "new events", "new bytes");
+                for (Backup backup : chain.backups()) {
+                    table.row(
+                            backup.number(),
+                            backup.time(),
+                            "%,d".formatted(backup.events()),
+                            "%,d".formatted(backup.addedEvents()),
+                            "%,d".formatted(backup.addedBytes()));
+                }
+                table.lines(terminal().outStyle()).forEach(terminal()::line);
+            }
+            // Reports a damaged manifest after the backups before it.
+            Backup newest = chain.newest();
+            if (!common.json) {
+                terminal()
+                        .line(
+                                "cluster %s, %d partitions"
+                                        .formatted(newest.cluster(), newest.points().size()));
+                if (chain.hasIncomplete()) {
+                    terminal()
+                            .line(
+                                    "A further backup is incomplete; 'ridgeline backup create' resumes it.");
+                }
+            }
+        }
+    }
+
+    @Command(
+            name = "verify",
+            description =
+                    "Read all backups in a folder, and check checksums and sequences. Needs no cluster.")
+    static final class Verify extends BackupSubcommand {
+        @Override
+        void run(BackupFolder folder) {
+            BackupChain chain = new BackupChain(folder);
+            List<String> problems = chain.verify(this::count);
+            if (!problems.isEmpty()) {
+                throw new UserError(
+                        BackupException.Code.BACKUP_DAMAGED.name(),
+                        String.join("\n", problems),
+                        Map.of("files", problems.size()));
+            }
+            Backup newest = chain.newest();
+            if (common.json) {
+                Map<String, Object> fields = fields(newest);
+                fields.put("intact", true);
+                printJson(fields);
+            } else {
+                terminal()
+                        .line(
+                                "all backups are intact; the newest is backup %d of %s, with %,d events"
+                                        .formatted(
+                                                newest.number(), newest.time(), newest.events()));
+            }
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.ridgeline.cli.backup;
+
+import com.google.protobuf.ByteString;
+import io.ridgeline.api.v1.BackupFile;
+import io.ridgeline.api.v1.BackupManifest;
+import io.ridgeline.api.v1.BackupPoint;
+import io.ridgeline.api.v1.EventFile;
+import io.ridgeline.api.v1.PartitionIncrement;
+import io.ridgeline.client.Position;
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.IntToLongFunction;
+import java.util.stream.Stream;
+
+/// A complete backup. It builds on all earlier ones in its folder.
+///
+/// @param number its number in the folder, from 1
+/// @param checksum the checksum of the manifest
+public record Backup(int number, BackupManifest manifest, ByteString checksum) {
+    /// {@return the state of each partition; the index is the number of the partition}
+    public List<BackupPoint> points() {
+        return manifest.getPartitionsList().stream().map(PartitionIncrement::getPoint).toList();
+    }
+
+    BackupPoint point(int partition) {
+        return manifest.getPartitions(partition).getPoint();
+    }
+
+    /// {@return the id of the original cluster}
+    public String cluster() {
+        return point(0).getCluster();
+    }
+
+    /// {@return the time of the servers at which the backup began}
+    public Instant time() {
+        return Instant.ofEpochMilli(
+                points().stream().mapToLong(BackupPoint::getTimeMillis).min().orElseThrow());
+    }
+
+    /// {@return the number of events, including those in earlier backups}
+    public long events() {
+        return points().stream().mapToLong(point -> point.getLastSequence() + 1).sum();
+    }
+
+    /// {@return the number of events in its own files}
+    public long addedEvents() {
+        return eventFiles(manifest)
+                .mapToLong(file -> file.getLastSequence() - file.getFirstSequence() + 1)
+                .sum();
+    }
+
+    /// {@return the size of its own files}
+    public long addedBytes() {
+        return files(manifest).mapToLong(BackupFile::getBytes).sum();
+    }
+
+    /// {@return the position of the last events}
+    public Position position() {
+        return position(partition -> point(partition).getLastSequence());
+    }
+
+    Position position(IntToLongFunction sequenceOfPartition) {
+        SortedMap<Integer, Position.Place> places = new TreeMap<>();
+        for (BackupPoint point : points()) {
+            places.put(
+                    point.getPartition(),
+                    new Position.Place(
+                            point.getHistory(),
+                            sequenceOfPartition.applyAsLong(point.getPartition())));
+        }
+        return new Position(UUID.fromString(cluster()), places);
+    }
+
+    static Stream<EventFile> eventFiles(BackupManifest manifest) {
+        return manifest.getPartitionsList().stream().flatMap(each -> each.getFilesList().stream());
+    }
+
+    static Stream<BackupFile> files(BackupManifest manifest) {
+        return Stream.concat(
+                eventFiles(manifest).map(EventFile::getFile), manifest.getMarksList().stream());
+    }
+
+    /// {@return the last sequence up to which a point has the events of a history; -1 for none}
+    static long lastSharedSequence(BackupPoint point, String cluster, int history) {
+        if (point.getCluster().equals(cluster) && point.getHistory() == history) {
+            return point.getLastSequence();
+        }
+        return point.getAncestorsList().stream()
+                .filter(each -> each.getCluster().equals(cluster) && each.getHistory() == history)
+                .mapToLong(each -> Math.min(each.getLastSequence(), point.getLastSequence()))
+                .max()
+                .orElse(-1);
+    }
+}

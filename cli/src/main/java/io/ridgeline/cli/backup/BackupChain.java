@@ -1,0 +1,147 @@
+package io.ridgeline.cli.backup;
+
+import com.google.protobuf.ByteString;
+import io.ridgeline.api.v1.BackupManifest;
+import io.ridgeline.api.v1.EventFile;
+import io.ridgeline.api.v1.PartitionIncrement;
+import io.ridgeline.cli.backup.BackupException.Code;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The backups in a folder, up to the first one whose manifest is damaged.
+public final class BackupChain {
+    private final BackupFolder folder;
+    private final List<Backup> backups = new ArrayList<>();
+    private final boolean hasIncomplete;
+    private @Nullable BackupException damage;
+
+    /// Reads the manifests.
+    public BackupChain(BackupFolder folder) {
+        this.folder = folder;
+        int last = folder.lastNumber();
+        hasIncomplete = last > 0 && !folder.exists(BackupFolder.manifestPath(last));
+        try {
+            for (int number = 1; number <= (hasIncomplete ? last - 1 : last); number++) {
+                String path = BackupFolder.manifestPath(number);
+                var content = folder.read(path, BackupManifest.parser());
+                if (!content.message().getPreviousChecksum().equals(lastChecksum())) {
+                    throw BackupException.damaged(path, "does not continue the backup before it");
+                }
+                backups.add(new Backup(number, content.message(), content.file().getChecksum()));
+            }
+        } catch (BackupException e) {
+            damage = e;
+        }
+    }
+
+    BackupFolder folder() {
+        return folder;
+    }
+
+    ByteString lastChecksum() {
+        return backups.isEmpty() ? ByteString.EMPTY : backups.getLast().checksum();
+    }
+
+    /// {@return the usable backups, oldest first}
+    public List<Backup> backups() {
+        return Collections.unmodifiableList(backups);
+    }
+
+    /// {@return whether a further backup is running, or was interrupted}
+    public boolean hasIncomplete() {
+        return hasIncomplete;
+    }
+
+    void requireIntactManifests() {
+        if (damage != null) {
+            throw damage;
+        }
+    }
+
+    /// {@return the newest backup}
+    ///
+    /// @throws BackupException if there is none, or if a manifest is damaged
+    public Backup newest() {
+        requireIntactManifests();
+        if (backups.isEmpty()) {
+            throw new BackupException(
+                    Code.BACKUP_NOT_FOUND,
+                    folder
+                            + " has no complete backup; check the path, or run 'ridgeline backup create'");
+        }
+        return backups.getLast();
+    }
+
+    /// {@return the backup with a number}
+    ///
+    /// @throws BackupException if there is none
+    public Backup get(int number) {
+        if (number < 1 || number > backups.size()) {
+            throw new BackupException(
+                    Code.BACKUP_NOT_FOUND,
+                    "there is no backup %d; choose one from 1 to %d"
+                            .formatted(number, newest().number()));
+        }
+        return backups.get(number - 1);
+    }
+
+    /// {@return the files with all events of a partition in a backup, in order and without gaps}
+    List<EventFile> files(Backup backup, int partition) {
+        List<EventFile> files = new ArrayList<>();
+        for (Backup each : backups.subList(0, backup.number())) {
+            PartitionIncrement increment = each.manifest().getPartitions(partition);
+            files.subList(increment.getKeptFiles(), files.size()).clear();
+            for (EventFile file : increment.getFilesList()) {
+                if (file.getFirstSequence() == nextSequence(files)) {
+                    files.add(file);
+                }
+            }
+            if (nextSequence(files) != increment.getPoint().getLastSequence() + 1) {
+                throw BackupException.damaged(
+                        BackupFolder.manifestPath(each.number()),
+                        "has a gap in partition " + partition);
+            }
+        }
+        return files;
+    }
+
+    static long nextSequence(List<EventFile> files) {
+        return files.isEmpty() ? 0 : files.getLast().getLastSequence() + 1;
+    }
+
+    /// Reads all files.
+    ///
+    /// @param progress receives numbers of verified events
+    /// @return a message for each damaged file, those of the oldest backup first
+    public List<String> verify(LongConsumer progress) {
+        List<String> problems = new ArrayList<>();
+        for (Backup backup : backups) {
+            for (EventFile file : Backup.eventFiles(backup.manifest()).toList()) {
+                check(() -> folder.transactions(file), problems);
+                progress.accept(file.getLastSequence() - file.getFirstSequence() + 1);
+            }
+            backup.manifest()
+                    .getMarksList()
+                    .forEach(file -> check(() -> folder.marks(file), problems));
+        }
+        if (damage != null) {
+            problems.add(String.valueOf(damage.getMessage()));
+        } else {
+            Backup newest = newest();
+            newest.points()
+                    .forEach(point -> check(() -> files(newest, point.getPartition()), problems));
+        }
+        return problems;
+    }
+
+    private static void check(Runnable read, List<String> problems) {
+        try {
+            read.run();
+        } catch (BackupException e) {
+            problems.add(String.valueOf(e.getMessage()));
+        }
+    }
+}

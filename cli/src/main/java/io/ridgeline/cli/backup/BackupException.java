@@ -1,0 +1,37 @@
+package io.ridgeline.cli.backup;
+
+/// A problem with a backup folder, or with the choice of a backup. The message names the next step.
+public final class BackupException extends RuntimeException {
+    /// The kinds of problems, which are the error codes of the commands.
+    public enum Code {
+        /// The folder has no backup with the requested events.
+        BACKUP_NOT_FOUND,
+        /// A file is missing or has changed.
+        BACKUP_DAMAGED,
+        /// Another process is writing to the folder.
+        BACKUP_LOCKED,
+        /// The backup does not fit the cluster, the position, or this release.
+        BACKUP_MISMATCH,
+        /// The position at the requested time is not known exactly.
+        TIME_MARKS_MISSING
+    }
+
+    private final Code code;
+
+    BackupException(Code code, String message) {
+        super(message);
+        this.code = code;
+    }
+
+    static BackupException damaged(String path, String problem) {
+        return new BackupException(
+                Code.BACKUP_DAMAGED,
+                "%s %s; replace it with a copy, restore an earlier backup with --backup, or back up to a new folder"
+                        .formatted(path, problem));
+    }
+
+    /// {@return the kind of problem}
+    public Code code() {
+        return code;
+    }
+}

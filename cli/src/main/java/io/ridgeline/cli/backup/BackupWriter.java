@@ -1,0 +1,198 @@
+package io.ridgeline.cli.backup;
+
+import com.google.protobuf.ByteString;
+import io.ridgeline.api.v1.BackupFile;
+import io.ridgeline.api.v1.BackupManifest;
+import io.ridgeline.api.v1.BackupPoint;
+import io.ridgeline.api.v1.EventFile;
+import io.ridgeline.api.v1.PartitionIncrement;
+import io.ridgeline.api.v1.StoredTransaction;
+import io.ridgeline.api.v1.TransactionPage;
+import io.ridgeline.cli.backup.BackupException.Code;
+import io.ridgeline.client.Backups;
+import io.ridgeline.client.RidgelineClient;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Adds a backup of a running cluster to a folder. It copies only the events that neither earlier
+/// backups nor an interrupted attempt have saved.
+public final class BackupWriter {
+    private static final int FILE_BYTES = 4 << 20;
+
+    private final Backups cluster;
+    private final BackupFolder folder;
+    private final BackupChain chain;
+    private final @Nullable Backup previous;
+    private final int number;
+    private final LongConsumer progress;
+
+    /// A new backup.
+    ///
+    /// @param silentNodes the nodes whose time marks it lacks
+    public record Result(Backup backup, List<String> silentNodes) {}
+
+    private BackupWriter(Backups cluster, BackupFolder folder, LongConsumer progress) {
+        this.cluster = cluster;
+        this.folder = folder;
+        this.progress = progress;
+        chain = new BackupChain(folder);
+        chain.requireIntactManifests();
+        number = chain.backups().size() + 1;
+        previous = number == 1 ? null : chain.newest();
+    }
+
+    /// Creates a backup, and returns once it is durable.
+    ///
+    /// @param progress receives numbers of copied events, on any thread
+    public static Result create(RidgelineClient client, BackupFolder folder, LongConsumer progress)
+            throws IOException {
+        int partitions = client.partitions().size();
+        Closeable lock = folder.lock();
+        try (lock) {
+            return new BackupWriter(client.backups(), folder, progress).write(partitions);
+        }
+    }
+
+    private Result write(int partitions) throws IOException {
+        // All ends are fixed first, so that they are close together however long the copy takes.
+        List<BackupPoint> points = PartitionTasks.map(partitions, cluster::point);
+        String id = points.getFirst().getCluster();
+        if (previous != null && !previous.cluster().equals(id)) {
+            throw new BackupException(
+                    Code.BACKUP_MISMATCH,
+                    "%s has backups of cluster %s, and this is cluster %s; back up to a new folder"
+                            .formatted(folder, previous.cluster(), id));
+        }
+        Map<String, Long> savedMarks =
+                previous == null ? Map.of() : previous.manifest().getLastMarkMillisMap();
+        BackupManifest.Builder manifest =
+                BackupManifest.newBuilder()
+                        .setPreviousChecksum(chain.lastChecksum())
+                        .putAllLastMarkMillis(savedMarks);
+        manifest.addAllPartitions(PartitionTasks.map(partitions, each -> copy(points.get(each))));
+        List<String> silent =
+                cluster.timeMarks(
+                        savedMarks,
+                        (node, page) -> {
+                            manifest.addMarks(
+                                    folder.write(
+                                            BackupFolder.path(
+                                                    number, manifest.getMarksCount() + ".marks"),
+                                            page));
+                            // A clock that was far ahead must not hide later marks.
+                            long lastMillis = page.getMarksList().getLast().getTimeMillis();
+                            manifest.putLastMarkMillis(
+                                    node, Math.min(lastMillis, points.getFirst().getTimeMillis()));
+                        });
+        return new Result(folder.commit(number, manifest.build()), silent);
+    }
+
+    private PartitionIncrement copy(BackupPoint point) {
+        List<EventFile> files = keptFiles(point);
+        int kept = files.size();
+        while (BackupChain.nextSequence(files) <= point.getLastSequence()) {
+            long first = BackupChain.nextSequence(files);
+            String path =
+                    BackupFolder.path(
+                            number,
+                            "p"
+                                    + point.getPartition()
+                                    + "-h"
+                                    + point.getHistory()
+                                    + "-"
+                                    + first
+                                    + ".events");
+            files.add(leftover(point, path, first).orElseGet(() -> download(point, path, first)));
+        }
+        return PartitionIncrement.newBuilder()
+                .setPoint(point)
+                .setKeptFiles(kept)
+                .addAllFiles(files.subList(kept, files.size()))
+                .build();
+    }
+
+    /// {@return the files of the previous backup, up to the fork if the partition was recovered
+    /// since}
+    private List<EventFile> keptFiles(BackupPoint point) {
+        if (previous == null) {
+            return new ArrayList<>();
+        }
+        List<EventFile> files = chain.files(previous, point.getPartition());
+        int history = previous.point(point.getPartition()).getHistory();
+        if (history < point.getHistory()) {
+            long shared = Backup.lastSharedSequence(point, point.getCluster(), history);
+            files.removeIf(file -> file.getLastSequence() > shared);
+        }
+        if (history > point.getHistory()
+                || (!files.isEmpty() && !clusterHas(point, files.getLast()))) {
+            throw new BackupException(
+                    Code.BACKUP_MISMATCH,
+                    "partition %d lacks events of backup %d, as if its disks were reset to an older state; keep this folder, and back up to a new one"
+                            .formatted(point.getPartition(), previous.number()));
+        }
+        files.forEach(file -> folder.requirePresent(file.getFile()));
+        return files;
+    }
+
+    private boolean clusterHas(BackupPoint point, EventFile file) {
+        long last = file.getLastSequence();
+        return last <= point.getLastSequence()
+                && hash(cluster.read(point, last, last).getFirst())
+                        .equals(file.getLastPayloadHash());
+    }
+
+    /// {@return the file that an interrupted attempt has left, if it is usable}
+    private Optional<EventFile> leftover(BackupPoint point, String path, long first) {
+        try {
+            var content = folder.read(path, TransactionPage.parser());
+            return Optional.of(describe(content.file(), content.message()))
+                    .filter(file -> file.getFirstSequence() == first && clusterHas(point, file));
+        } catch (BackupException missingOrDamaged) {
+            return Optional.empty();
+        }
+    }
+
+    private EventFile download(BackupPoint point, String path, long first) {
+        TransactionPage.Builder content = TransactionPage.newBuilder();
+        long next = first;
+        long bytes = 0;
+        while (next <= point.getLastSequence() && bytes < FILE_BYTES) {
+            for (StoredTransaction each : cluster.read(point, next, point.getLastSequence())) {
+                if (each.getFirstSequence() != next) {
+                    throw new BackupException(
+                            Code.BACKUP_MISMATCH,
+                            "partition %d returned event %d instead of %d; run 'ridgeline partition verify'"
+                                    .formatted(
+                                            point.getPartition(), each.getFirstSequence(), next));
+                }
+                content.addTransactions(each);
+                next = each.getLastSequence() + 1;
+                bytes += each.getSerializedSize();
+            }
+        }
+        progress.accept(next - first);
+        TransactionPage page = content.build();
+        return describe(folder.write(path, page), page);
+    }
+
+    static EventFile describe(BackupFile file, TransactionPage content) {
+        StoredTransaction last = content.getTransactionsList().getLast();
+        return EventFile.newBuilder()
+                .setFile(file)
+                .setFirstSequence(content.getTransactions(0).getFirstSequence())
+                .setLastSequence(last.getLastSequence())
+                .setLastPayloadHash(hash(last))
+                .build();
+    }
+
+    private static ByteString hash(StoredTransaction transaction) {
+        return ByteString.copyFrom(
+                BackupFolder.sha256().digest(transaction.getPayload().toByteArray()));
+    }
+}

@@ -1,0 +1,61 @@
+package io.ridgeline.cli.backup;
+
+import io.ridgeline.api.v1.BackupPoint;
+import io.ridgeline.api.v1.TimeMark;
+
+/// Finds the end of one partition at a time, from the time marks of all of its replicas, in any
+/// order.
+///
+/// A mark proves that its events were confirmed by its time, so the result never includes later
+/// events. It may lack those of the last seconds, and more if marks are missing.
+final class PointInTime {
+    /// The age up to which a mark counts as the last one before the time.
+    private static final long RECENT_MILLIS = 5_000;
+
+    private final BackupPoint point;
+    private final long timeMillis;
+    private long lastSequence = -1;
+    private boolean hasRecentMark;
+
+    /// The lowest end that a replica had at its last sample before the time, or later.
+    private long lowestLaterSequence;
+
+    /// @param point the state of the partition at the time or later
+    PointInTime(BackupPoint point, long timeMillis) {
+        this.point = point;
+        this.timeMillis = timeMillis;
+        lowestLaterSequence = point.getLastSequence();
+    }
+
+    /// Adds the point of a backup, which is as good as a mark.
+    void add(BackupPoint other) {
+        add(
+                TimeMark.newBuilder()
+                        .setTimeMillis(other.getTimeMillis())
+                        .setHistory(other.getHistory())
+                        .setLastSequence(other.getLastSequence())
+                        .setPreviousSequence(other.getLastSequence())
+                        .build());
+    }
+
+    void add(TimeMark mark) {
+        long shared = Backup.lastSharedSequence(point, point.getCluster(), mark.getHistory());
+        if (mark.getTimeMillis() > timeMillis) {
+            lowestLaterSequence = Math.min(lowestLaterSequence, mark.getPreviousSequence());
+        } else {
+            lastSequence = Math.max(lastSequence, Math.min(mark.getLastSequence(), shared));
+            hasRecentMark |=
+                    mark.getLastSequence() <= shared
+                            && timeMillis - mark.getTimeMillis() <= RECENT_MILLIS;
+        }
+    }
+
+    long lastSequence() {
+        return lastSequence;
+    }
+
+    /// {@return whether at most the events of the last seconds are missing}
+    boolean isPrecise() {
+        return hasRecentMark || lowestLaterSequence <= lastSequence;
+    }
+}

@@ -1,0 +1,203 @@
+package io.ridgeline.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ridgeline.api.v1.AncestorHistory;
+import io.ridgeline.api.v1.BackupManifest;
+import io.ridgeline.api.v1.BackupPoint;
+import io.ridgeline.api.v1.BeginRestoreRequest;
+import io.ridgeline.api.v1.EventFile;
+import io.ridgeline.api.v1.PartitionIncrement;
+import io.ridgeline.api.v1.SkipRecord;
+import io.ridgeline.api.v1.StoredTransaction;
+import io.ridgeline.api.v1.TimeMark;
+import io.ridgeline.api.v1.TimeMarkPage;
+import io.ridgeline.api.v1.TransactionPage;
+import io.ridgeline.cli.backup.BackupException.Code;
+import io.ridgeline.client.Position;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// One partition with transactions of ten events, in two backups. A recovery between them has given
+/// up the events after sequence 9.
+class RestorePlanTest {
+    private static final String CLUSTER = new UUID(1, 2).toString();
+    private final Path root;
+    private final BackupFolder folder;
+
+    RestorePlanTest(@TempDir Path root) throws IOException {
+        this.root = root;
+        folder = new BackupFolder(root);
+        BackupPoint.Builder point =
+                BackupPoint.newBuilder()
+                        .setCluster(CLUSTER)
+                        .setLastSequence(39)
+                        .setTimeMillis(500_000);
+        // The mark of sequence 29 is missing.
+        TimeMarkPage marks =
+                TimeMarkPage.newBuilder()
+                        .addMarks(mark(100, 9))
+                        .addMarks(mark(200, 19))
+                        .addMarks(mark(400, 39))
+                        .build();
+        Backup first =
+                folder.commit(
+                        1,
+                        BackupManifest.newBuilder()
+                                .addMarks(folder.write(BackupFolder.path(1, "0.marks"), marks))
+                                .addPartitions(
+                                        PartitionIncrement.newBuilder()
+                                                .setPoint(point)
+                                                .addAllFiles(
+                                                        List.of(
+                                                                file(1, 0),
+                                                                file(1, 10),
+                                                                file(1, 20),
+                                                                file(1, 30))))
+                                .build());
+        point.setHistory(16)
+                .setLastSequence(19)
+                .setTimeMillis(900_000)
+                .addAncestors(ancestor(0, 9))
+                .addSkipped(SkipRecord.newBuilder().setSequence(5))
+                .addSkipped(SkipRecord.newBuilder().setSequence(15));
+        folder.commit(
+                2,
+                BackupManifest.newBuilder()
+                        .setPreviousChecksum(first.checksum())
+                        .addPartitions(
+                                PartitionIncrement.newBuilder()
+                                        .setPoint(point)
+                                        .setKeptFiles(1)
+                                        .addFiles(file(2, 10)))
+                        .build());
+    }
+
+    @Test
+    void aTimeIsRoundedDownToItsLastMark() {
+        assertThat(eventsAt(199, false)).isEqualTo(10);
+        assertThat(eventsAt(200, false)).isEqualTo(20);
+        assertThat(eventsAt(450, false)).isEqualTo(40);
+        assertFails(Code.BACKUP_NOT_FOUND, () -> eventsAt(99, false));
+        assertFails(Code.BACKUP_NOT_FOUND, () -> eventsAt(901, false));
+    }
+
+    @Test
+    void missingMarksAreNoticed() {
+        assertFails(Code.TIME_MARKS_MISSING, () -> eventsAt(350, false));
+        assertThat(eventsAt(350, true)).isEqualTo(20);
+    }
+
+    @Test
+    void marksOfAnOlderHistoryCountUpToTheFork() {
+        assertThat(eventsAt(600, true)).isEqualTo(10);
+    }
+
+    @Test
+    void aPositionChoosesItsHistoryAndEndsWithItsTransaction() {
+        assertThat(upTo("0:0:12").position()).hasToString(CLUSTER + "/0:0:19");
+        assertThat(upTo("0:16:12").position()).hasToString(CLUSTER + "/0:16:19");
+        assertFails(Code.BACKUP_NOT_FOUND, () -> upTo("0:16:20"));
+        assertFails(Code.BACKUP_NOT_FOUND, () -> upTo(new UUID(3, 4) + "/0:0:1"));
+        assertFails(Code.BACKUP_MISMATCH, () -> upTo(""));
+    }
+
+    @Test
+    void laterSkipsAndHistoriesApplyUpToTheFork() {
+        BeginRestoreRequest request = upTo("0:0:39").request(0);
+        assertThat(request.getSkippedList())
+                .extracting(SkipRecord::getSequence)
+                .containsExactly(5L);
+        assertThat(request.getAncestorsList()).containsExactly(ancestor(0, 39), ancestor(16, 9));
+    }
+
+    @Test
+    void everyChangedTruncatedOrSwappedFileIsFound() throws IOException {
+        byte[] other = Files.readAllBytes(root.resolve(file(3, 90).getFile().getPath()));
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file :
+                    files.filter(each -> Files.isRegularFile(each) && !each.endsWith("90.events"))
+                            .toList()) {
+                byte[] intact = Files.readAllBytes(file);
+                byte[] changed = intact.clone();
+                changed[20] ^= 1;
+                for (byte[] damaged :
+                        List.of(
+                                changed,
+                                new byte[0],
+                                Arrays.copyOf(intact, intact.length - 1),
+                                other)) {
+                    Files.write(file, damaged);
+                    assertThat(new BackupChain(folder).verify(events -> {}))
+                            .singleElement()
+                            .asString()
+                            .startsWith(root.relativize(file).toString());
+                }
+                Files.write(file, intact);
+            }
+        }
+        assertThat(new BackupChain(folder).verify(events -> {})).isEmpty();
+    }
+
+    @Test
+    void aDamagedManifestLeavesEarlierBackupsUsableButNotAsTheNewest() throws IOException {
+        Files.writeString(root.resolve(BackupFolder.manifestPath(2)), "damaged");
+        BackupChain chain = new BackupChain(folder);
+        assertFails(Code.BACKUP_DAMAGED, chain::newest);
+        assertThat(RestorePlan.of(chain, chain.get(1)).events()).isEqualTo(40);
+    }
+
+    private long eventsAt(long second, boolean approximate) {
+        return RestorePlan.toTime(
+                        new BackupChain(folder), Instant.ofEpochSecond(second), approximate)
+                .events();
+    }
+
+    private RestorePlan upTo(String position) {
+        return RestorePlan.toPosition(new BackupChain(folder), Position.parse(position));
+    }
+
+    private EventFile file(int backup, long first) {
+        TransactionPage page =
+                TransactionPage.newBuilder()
+                        .addTransactions(
+                                StoredTransaction.newBuilder()
+                                        .setFirstSequence(first)
+                                        .setLastSequence(first + 9))
+                        .build();
+        return BackupWriter.describe(
+                folder.write(BackupFolder.path(backup, first + ".events"), page), page);
+    }
+
+    private static TimeMark mark(long second, long sequence) {
+        return TimeMark.newBuilder()
+                .setTimeMillis(second * 1_000)
+                .setLastSequence(sequence)
+                .setPreviousSequence(sequence - 10)
+                .build();
+    }
+
+    private static AncestorHistory ancestor(int history, long sequence) {
+        return AncestorHistory.newBuilder()
+                .setCluster(CLUSTER)
+                .setHistory(history)
+                .setLastSequence(sequence)
+                .build();
+    }
+
+    private static void assertFails(Code code, ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        BackupException.class, e -> assertThat(e.code()).isEqualTo(code));
+    }
+}

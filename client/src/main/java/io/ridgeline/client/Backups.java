@@ -1,0 +1,144 @@
+package io.ridgeline.client;
+
+import io.grpc.MethodDescriptor;
+import io.ridgeline.api.v1.AdminGrpc;
+import io.ridgeline.api.v1.BackupPoint;
+import io.ridgeline.api.v1.BeginRestoreRequest;
+import io.ridgeline.api.v1.FinishRestoreRequest;
+import io.ridgeline.api.v1.GetBackupPointRequest;
+import io.ridgeline.api.v1.ListTimeMarksRequest;
+import io.ridgeline.api.v1.ReadTransactionsRequest;
+import io.ridgeline.api.v1.RestoreTransactionsRequest;
+import io.ridgeline.api.v1.StoredTransaction;
+import io.ridgeline.api.v1.TimeMarkPage;
+import io.ridgeline.client.internal.NodeSelector;
+import io.ridgeline.client.internal.Nodes;
+import io.ridgeline.client.internal.UnaryCalls;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+
+/// The calls behind `ridgeline backup` and `ridgeline restore`. Needs the role `operator`, and
+/// access to all streams. Thread-safe, with one call at a time for each partition.
+///
+/// All methods block, try other nodes until the timeout of the client, and then throw
+/// [RidgelineException]. They can be repeated safely. Arguments and results are the messages of
+/// `backup.proto`, which documents their fields.
+public final class Backups {
+    private static final Duration MARKS_TIMEOUT = Duration.ofSeconds(15);
+
+    private final UnaryCalls calls;
+    private final Nodes nodes;
+
+    /// Remembers the node of each partition, so that pages are not redirected one by one.
+    private final Map<Integer, NodeSelector> selectors = new ConcurrentHashMap<>();
+
+    Backups(UnaryCalls calls, Nodes nodes) {
+        this.calls = calls;
+        this.nodes = nodes;
+    }
+
+    /// {@return the end of a partition, which includes every event that was acknowledged before}
+    ///
+    /// @param partition the number of the partition
+    public BackupPoint point(int partition) {
+        return RidgelineClient.await(
+                calls.askAny(
+                        AdminGrpc.getGetBackupPointMethod(),
+                        GetBackupPointRequest.newBuilder().setPartition(partition).build()));
+    }
+
+    /// {@return a page with at least one transaction} Fails with [ErrorCode#HISTORY_MISMATCH] if
+    /// the partition was recovered since the point.
+    ///
+    /// @param point names the partition and its history
+    /// @param fromSequence a sequence in the first transaction
+    /// @param lastSequence no transaction begins after it
+    public List<StoredTransaction> read(BackupPoint point, long fromSequence, long lastSequence) {
+        ReadTransactionsRequest request =
+                ReadTransactionsRequest.newBuilder()
+                        .setPartition(point.getPartition())
+                        .setHistory(point.getHistory())
+                        .setFromSequence(fromSequence)
+                        .setLastSequence(lastSequence)
+                        .build();
+        return RidgelineClient.await(
+                        calls.call(
+                                AdminGrpc.getReadTransactionsMethod(),
+                                request,
+                                selector(point.getPartition())))
+                .getTransactionsList();
+    }
+
+    /// Reads the time marks of all members.
+    ///
+    /// @param fromMillis the time of the first mark to read, by the name of the node; all marks of
+    ///   other nodes are read
+    /// @param pages receives the name of a node and a page with at least one mark
+    /// @return the names of the nodes that did not answer, sorted
+    public List<String> timeMarks(
+            Map<String, Long> fromMillis, BiConsumer<String, TimeMarkPage> pages) {
+        List<String> silent = new ArrayList<>();
+        new TreeMap<>(RidgelineClient.await(calls.memberAddresses()))
+                .forEach((node, address) -> {
+                    ListTimeMarksRequest.Builder request =
+                            ListTimeMarksRequest.newBuilder()
+                                    .setFromMillis(fromMillis.getOrDefault(node, 0L));
+                    try {
+                        do {
+                            TimeMarkPage page =
+                                    RidgelineClient.await(
+                                            calls.askOnce(
+                                                    AdminGrpc.getListTimeMarksMethod(),
+                                                    request.build(),
+                                                    address,
+                                                    MARKS_TIMEOUT));
+                            if (page.getMarksCount() > 0) {
+                                pages.accept(node, page);
+                            }
+                            request.setPageToken(page.getNextPageToken());
+                        } while (request.getPageToken() != 0);
+                    } catch (RidgelineException e) {
+                        silent.add(node);
+                    }
+                });
+        return silent;
+    }
+
+    /// Begins or resumes the restore of a partition. Fails with [ErrorCode#COMMAND_REFUSED] if the
+    /// partition has been used otherwise.
+    ///
+    /// @param request describes the restore
+    /// @return the sequence at which to continue
+    public long beginRestore(BeginRestoreRequest request) {
+        return command(AdminGrpc.getBeginRestoreMethod(), request, request.getPartition())
+                .getNextSequence();
+    }
+
+    /// Appends transactions of a backup, and returns once they are confirmed.
+    ///
+    /// @param request the next transactions of a partition
+    public void restore(RestoreTransactionsRequest request) {
+        command(AdminGrpc.getRestoreTransactionsMethod(), request, request.getPartition());
+    }
+
+    /// Opens a restored partition to clients. Fails with [ErrorCode#COMMAND_REFUSED] if events are
+    /// missing.
+    ///
+    /// @param request names the partition
+    public void finishRestore(FinishRestoreRequest request) {
+        command(AdminGrpc.getFinishRestoreMethod(), request, request.getPartition());
+    }
+
+    private <Q, R> R command(MethodDescriptor<Q, R> method, Q request, int partition) {
+        return RidgelineClient.await(calls.command(method, request, selector(partition)));
+    }
+
+    private NodeSelector selector(int partition) {
+        return selectors.computeIfAbsent(partition, any -> NodeSelector.coordinator(nodes));
+    }
+}

@@ -1,0 +1,140 @@
+package io.ridgeline.runtime.backup;
+
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.ListTimeMarksRequest;
+import io.ridgeline.api.v1.TimeMark;
+import io.ridgeline.api.v1.TimeMarkPage;
+import io.ridgeline.engine.PartitionView;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.shard.PartitionTable;
+import io.ridgeline.spi.PartitionId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jboss.logging.Logger;
+
+/// Records the end of each replica on this node every few seconds, with the time, for restores to a
+/// point in time. Writes nothing while the replicas do not change. Thread-safe.
+public final class TimeMarks implements AutoCloseable {
+    private static final Logger LOG = Logger.getLogger(TimeMarks.class);
+    private static final long INTERVAL_SECONDS = 3;
+    private static final int FILE_BYTES = 1 << 20;
+
+    /// Enough for eight days of 32 partitions that never rest.
+    private static final int FILES_MAX = 256;
+
+    private final TimeMarkLog log;
+    private final PartitionTable partitions;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().daemon().name("ridgeline-time-marks").factory());
+
+    // The following fields belong to the thread of the timer.
+    private final Map<PartitionId, PartitionView> sampled = new HashMap<>();
+    private boolean isFailing;
+
+    /// @param dataFolder the data folder of the node
+    public TimeMarks(Path dataFolder, PartitionTable partitions) {
+        this.log =
+                new TimeMarkLog(
+                        dataFolder.resolve("time-marks"),
+                        partitions.clusterId(),
+                        FILE_BYTES,
+                        FILES_MAX);
+        this.partitions = partitions;
+    }
+
+    /// Starts the work in the background.
+    public void start() {
+        ScheduledFuture<?> _ =
+                timer.scheduleWithFixedDelay(this::sample, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void sample() {
+        List<TimeMark> marks = new ArrayList<>();
+        for (Partition partition : partitions.all()) {
+            PartitionView state = partition.published();
+            // Such a replica may be far behind.
+            if (!partition.servesReads()
+                    || !state.readable()
+                    || state.coordinator() == null
+                    || state.isRestoring()) {
+                sampled.remove(partition.id());
+                continue;
+            }
+            PartitionView before = sampled.put(partition.id(), state);
+            long previous = state.lastSequence();
+            if (before != null && before.history() == state.history()) {
+                previous = before.lastSequence();
+                if (previous == state.lastSequence()) {
+                    continue;
+                }
+            }
+            // The clock is read after the state, so all of these events were confirmed by then.
+            marks.add(
+                    TimeMark.newBuilder()
+                            .setTimeMillis(System.currentTimeMillis())
+                            .setPartition(partition.id().value())
+                            .setHistory(state.history())
+                            .setLastSequence(state.lastSequence())
+                            .setPreviousSequence(previous)
+                            .build());
+        }
+        if (!marks.isEmpty()) {
+            save(marks);
+        }
+    }
+
+    private void save(List<TimeMark> marks) {
+        try {
+            log.append(marks);
+            isFailing = false;
+        } catch (IOException | UncheckedIOException e) {
+            if (!isFailing) {
+                LOG.warnf(
+                        "cannot record time marks (%s), so a restore to this time needs those of other nodes; check the data folder",
+                        e.getMessage());
+            }
+            isFailing = true;
+            sampled.clear();
+        }
+    }
+
+    /// {@return a page of marks; fails with [RefusedException] if they cannot be read}
+    public CompletableFuture<TimeMarkPage> list(ListTimeMarksRequest request) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    if (request.getPageToken() == 0) {
+                        sample();
+                    }
+                    try {
+                        return log.read(request);
+                    } catch (IOException e) {
+                        throw new RefusedException(
+                                Refusal.of(
+                                        ErrorCode.DAMAGED,
+                                        "cannot read the time marks (%s); check the data folder"
+                                                .formatted(e)));
+                    }
+                },
+                timer);
+    }
+
+    /// Takes a last sample, and stops. Does not wait, because the disk may be stalled.
+    @Override
+    public void close() {
+        timer.execute(this::sample);
+        timer.shutdown();
+    }
+}

@@ -1,0 +1,158 @@
+package io.ridgeline.simulation.scenario;
+
+import static io.ridgeline.simulation.scenario.ScenarioDriver.PARTITION;
+import static io.ridgeline.simulation.scenario.ScenarioDriver.require;
+
+import io.ridgeline.engine.AdminCommand;
+import io.ridgeline.engine.CommandResult;
+import io.ridgeline.engine.Origin;
+import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.SkippedEvents;
+import io.ridgeline.simulation.checker.Operation;
+import io.ridgeline.simulation.cluster.SimNode;
+import io.ridgeline.spi.event.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+/// Scenarios in which a partition is restored from a backup.
+final class RestoreScenarios {
+    private static final UUID ID = new UUID(1, 1);
+    private static final int EVENTS = 6;
+    private static final Origin ORIGIN =
+            new Origin(
+                    ID,
+                    EVENTS - 1,
+                    List.of(new Origin.Ancestor(new UUID(2, 2), 0, EVENTS - 1)),
+                    false);
+
+    private RestoreScenarios() {}
+
+    static List<Scenario> all() {
+        return List.of(
+                new Scenario(
+                        "B1: a restore of a partition with events",
+                        List.of("RESTORE_NEEDS_EMPTY"),
+                        new Scenario.Setup(3),
+                        RestoreScenarios::partitionHasEvents),
+                new Scenario(
+                        "B2: a client appends and the coordinator fails during a restore",
+                        List.of(
+                                "RESTORE_EXCLUDES_CLIENTS",
+                                "RESTORE_IN_ORDER",
+                                "RESTORE_IS_COMPLETE"),
+                        new Scenario.Setup(3),
+                        RestoreScenarios::coordinatorFails));
+    }
+
+    private static void partitionHasEvents(ScenarioDriver driver) {
+        requireRefused(begin(driver, driver.startUpgraded()));
+    }
+
+    /// A appends a page alone, and loses its disk. Its successor continues the restore.
+    private static void coordinatorFails(ScenarioDriver driver) {
+        List<SimNode> nodes = driver.cluster().nodes();
+        nodes.forEach(node -> node.install(false));
+        driver.startAll();
+        driver.run(0.5);
+        SimNode a = driver.awaitCoordinator();
+        List<Transaction> backup = backup(driver);
+        requireDone(begin(driver, a));
+        requireClientRefused(driver, a);
+        requireDone(append(driver, a, backup.subList(0, 2)));
+
+        driver.isolate(a);
+        driver.cluster()
+                .command(
+                        a,
+                        new AdminCommand.RestoreTransactions(
+                                PARTITION,
+                                ID,
+                                backup.subList(2, 4),
+                                result ->
+                                        require(
+                                                !(result instanceof CommandResult.Done),
+                                                "restored events are confirmed",
+                                                "one replica has them")));
+        driver.run(0.1);
+        driver.wipe(a);
+        driver.heal();
+        SimNode b = driver.awaitCoordinator();
+        requireClientRefused(driver, b);
+        requireRefused(append(driver, b, backup.subList(4, EVENTS)));
+        requireRefused(finish(driver, b));
+        requireDone(begin(driver, b));
+        requireDone(append(driver, b, backup));
+        requireDone(finish(driver, b));
+        driver.appendAcknowledged(b);
+
+        driver.start(a);
+        driver.await("readmission", 30, () -> driver.isVoter(a));
+        nodes.forEach(driver::losePower);
+        driver.startAll();
+        driver.run(2);
+        for (SimNode node : nodes) {
+            PartitionView state = node.published(PARTITION);
+            require(
+                    state != null
+                            && ORIGIN.finishing().equals(state.origin())
+                            && state.lastSequence() == EVENTS,
+                    "every replica keeps the origin",
+                    String.valueOf(state));
+        }
+    }
+
+    private static List<Transaction> backup(ScenarioDriver driver) {
+        List<Transaction> backup = new ArrayList<>();
+        for (int sequence = 0; sequence < EVENTS; sequence++) {
+            Operation operation = driver.operation("restored");
+            driver.cluster().checker().onAttempt(operation, 0);
+            Transaction transaction = operation.transaction();
+            transaction.assign(sequence, new long[] {sequence});
+            backup.add(Transaction.parse(transaction.payload()));
+        }
+        return backup;
+    }
+
+    private static CommandResult begin(ScenarioDriver driver, SimNode node) {
+        return driver.command(
+                node,
+                reply ->
+                        new AdminCommand.BeginRestore(
+                                PARTITION, ORIGIN, SkippedEvents.NONE, false, reply));
+    }
+
+    private static CommandResult append(
+            ScenarioDriver driver, SimNode node, List<Transaction> page) {
+        return driver.command(
+                node, reply -> new AdminCommand.RestoreTransactions(PARTITION, ID, page, reply));
+    }
+
+    private static CommandResult finish(ScenarioDriver driver, SimNode node) {
+        return driver.command(node, reply -> new AdminCommand.FinishRestore(PARTITION, ID, reply));
+    }
+
+    private static void requireClientRefused(ScenarioDriver driver, SimNode node) {
+        Operation operation = driver.operation("client");
+        driver.append(node, operation);
+        driver.run(0.5);
+        require(
+                !operation.isAcknowledged(),
+                "clients wait for a restore",
+                operation + " was acknowledged");
+    }
+
+    private static void requireDone(CommandResult result) {
+        require(
+                result instanceof CommandResult.Done,
+                "a restore can be resumed",
+                "a step was answered with " + result);
+    }
+
+    private static void requireRefused(CommandResult result) {
+        require(
+                result instanceof CommandResult.Refused,
+                "a restored partition equals its backup",
+                "a wrong step was answered with " + result);
+    }
+}
