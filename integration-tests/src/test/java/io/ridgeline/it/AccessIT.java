@@ -350,7 +350,7 @@ class AccessIT {
     @Test
     void aBackupNeedsAccessToAllEventsAndARestoreTheRightToWriteThem() {
         AdminBlockingStub operator = admin(addUser("no-backup", "--role", "operator"));
-        AdminBlockingStub backup = admin(addUser("backup", "--role", "operator,reader"));
+        AdminBlockingStub backup = admin(addUser("nightly", "--role", "operator,reader"));
         GetBackupPointRequest point = GetBackupPointRequest.getDefaultInstance();
         isDenied(Status.Code.PERMISSION_DENIED, () -> operator.getBackupPoint(point));
         isDenied(

@@ -62,6 +62,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -74,6 +75,9 @@ class BackupIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int PARTITIONS = 4;
+
+    /// The processes end before the optimizing compiler pays off.
+    private static final String QUICK_JIT = "-XX:TieredStopAtLevel=1";
 
     private final Path folder = TestEnvironment.folder(BackupIT.class, "clusters");
     private final TestDatabase database = TestDatabase.start(folder.resolve("postgres"), Map.of());
@@ -349,6 +353,7 @@ class BackupIT {
 
     @Test
     @Order(4)
+    @Tag("long")
     void aRecoveryBetweenTwoBackupsLeavesBothRestorable() {
         append(0, "Kept");
         Findings.awaitHealthy(client);
@@ -436,7 +441,9 @@ class BackupIT {
         return LocalCluster.of(
                 folder.resolve(name),
                 nodes,
-                node -> node.with("ridgeline.partitions", Integer.toString(PARTITIONS)));
+                node ->
+                        node.with("ridgeline.partitions", Integer.toString(PARTITIONS))
+                                .environment("RIDGELINE_JAVA_OPTS", QUICK_JIT));
     }
 
     private LocalCluster usePostgres(LocalCluster cluster) {
@@ -460,7 +467,7 @@ class BackupIT {
         if (!all.contains("verify")) {
             all.addAll(List.of("--server", cluster.addresses(), "--timeout", "60s"));
         }
-        return Command.ridgeline(folder, all);
+        return Command.ridgeline(folder, all).with("RIDGELINE_JAVA_OPTS", QUICK_JIT);
     }
 
     private JsonNode run(LocalCluster cluster, String... arguments) {
