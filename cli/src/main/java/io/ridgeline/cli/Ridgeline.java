@@ -35,6 +35,8 @@ import picocli.CommandLine.Spec;
             PartitionCommand.class,
             EventCommand.class,
             UpgradeCommand.class,
+            BackupCommand.class,
+            RestoreCommand.class,
             BenchCommand.class,
             ServerCommands.Config.class,
             ServerCommands.Providers.class,
