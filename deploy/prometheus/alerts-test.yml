@@ -155,3 +155,12 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations: {summary: "Coordinators fail again and again", runbook: "docs/operations.md#ridgelinefrequenttakeovers"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_subscriber_lag_seconds{subscriber="billing"}', values: 0+60x9 stale 660+60x9}]
+    alert_rule_test:
+      - {alertname: RidgelineSubscriberLagging, eval_time: 15m, exp_alerts: []}
+      - alertname: RidgelineSubscriberLagging
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {subscriber: billing, severity: warning}
+            exp_annotations: {summary: "A subscriber stays far behind", runbook: "docs/operations.md#ridgelinesubscriberlagging"}

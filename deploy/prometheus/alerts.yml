@@ -88,6 +88,13 @@ groups:
         annotations:
           summary: A subscriber has stopped taking events
           runbook: docs/operations.md#ridgelinesubscriberstalled
+      - alert: RidgelineSubscriberLagging
+        expr: max by (job, subscriber) (max_over_time(ridgeline_subscriber_lag_seconds[5m])) > 300
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A subscriber stays far behind
+          runbook: docs/operations.md#ridgelinesubscriberlagging
       - alert: RidgelineSubscriberGone
         expr: >-
           max by (job, subscriber) (max_over_time(ridgeline_subscriber_lag_events{subscriber!~"[(].*"}[1h]))

@@ -36,7 +36,8 @@ final class ConsoleApi {
     private final ClientPool clients;
 
     // Separate limits, so that readers of events cannot lock out operators.
-    private final Semaphore queries = new Semaphore(8);
+    private final Semaphore operatorQueries = new Semaphore(8);
+    private final Semaphore otherQueries = new Semaphore(4);
     private final Semaphore operations = new Semaphore(4);
     private final Semaphore reads = new Semaphore(3);
     private final Semaphore tails = new Semaphore(4);
@@ -63,6 +64,7 @@ final class ConsoleApi {
             User user = authenticate(credentials, request);
             Parameters parameters = Parameters.parse(context.body().buffer());
             Call call = new Call(credentials, request);
+            Semaphore queries = user.has(Permission.OPERATE) ? operatorQueries : otherQueries;
             switch (name) {
                 case "session" -> response.end(session(user).toBuffer());
                 case "nodes" -> call.start(queries, ClusterQueries::nodes);

@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -173,6 +174,7 @@ class MonitoringIT {
             eventually(() ->
                     cluster.node(2)
                             .events()
+                            .withDeadlineAfter(5, TimeUnit.SECONDS)
                             .append(Requests.append(Requests.event("stalled", "Missed", "{}"))));
             eventually(() ->
                     assertThat(cli().lines("partition", "list"))
@@ -236,9 +238,13 @@ class MonitoringIT {
                                                 .build()))
                 .isInstanceOf(StatusRuntimeException.class);
         cluster.kill(1);
-        awaitFinding(2, "NODE_UNREACHABLE");
-        assertThat(client.monitoring().nodes().failures()).containsOnlyKeys("n1");
-        cluster.restart(1);
+        try {
+            awaitFinding(2, "NODE_UNREACHABLE");
+            eventually(() ->
+                    assertThat(client.monitoring().nodes().failures()).containsOnlyKeys("n1"));
+        } finally {
+            cluster.restart(1);
+        }
         eventually(() ->
                 assertThat(cli().lines("audit"))
                         .map(record ->
@@ -383,9 +389,17 @@ class MonitoringIT {
         assertThat(find("(?m)^  ridgeline (.*)", runbooks))
                 .isNotEmpty()
                 .allSatisfy(command -> {
+                    boolean isTransfer = command.startsWith("partition transfer");
+                    if (isTransfer) {
+                        coordinateOnTheFirstNode();
+                    }
                     Outcome outcome = cli().run(command.split(" "));
                     assertThat(outcome.exit()).as("%s: %s", command, outcome).isZero();
+                    if (isTransfer) {
+                        assertThat(outcome.out())
+                                .contains(
+                                        "n2 coordinates partition 0", "n2 coordinates partition 1");
+                    }
                 });
-        assertThat(cluster.coordinators(2).values()).doesNotContain(1);
     }
 }

@@ -17,6 +17,13 @@ final class PointInTime {
     private long lastSequence = -1;
     private boolean hasRecentMark;
 
+    /// The newest history that had begun by the time.
+    private int history;
+
+    /// The newest history with events from before the time that a recovery has given up; -1 for
+    /// none.
+    private int cutHistory = -1;
+
     /// The lowest end that a replica had at its last sample before the time, or later.
     private long lowestLaterSequence;
 
@@ -39,11 +46,18 @@ final class PointInTime {
     }
 
     void add(TimeMark mark) {
+        if (mark.getHistory() > point.getHistory()) {
+            return;
+        }
         long shared = Backup.lastSharedSequence(point, point.getCluster(), mark.getHistory());
         if (mark.getTimeMillis() > timeMillis) {
             lowestLaterSequence = Math.min(lowestLaterSequence, mark.getPreviousSequence());
         } else {
             lastSequence = Math.max(lastSequence, Math.min(mark.getLastSequence(), shared));
+            history = Math.max(history, mark.getHistory());
+            if (mark.getLastSequence() > shared && mark.getHistory() < point.getHistory()) {
+                cutHistory = Math.max(cutHistory, mark.getHistory());
+            }
             hasRecentMark |=
                     mark.getLastSequence() <= shared
                             && timeMillis - mark.getTimeMillis() <= RECENT_MILLIS;
@@ -57,5 +71,10 @@ final class PointInTime {
     /// {@return whether at most the events of the last seconds are missing}
     boolean isPrecise() {
         return hasRecentMark || lowestLaterSequence <= lastSequence;
+    }
+
+    /// {@return whether a recovery after the time has given up events that existed then}
+    boolean isCutByRecovery() {
+        return cutHistory == history;
     }
 }

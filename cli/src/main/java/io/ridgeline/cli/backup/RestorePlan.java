@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /// The events to restore: those of one backup, up to a sequence in each partition. The factories
@@ -62,17 +63,24 @@ public final class RestorePlan {
                 backup.points().stream()
                         .map(point -> new PointInTime(point, time.toEpochMilli()))
                         .toList();
-        for (Backup each : chain.backups().subList(0, backup.number())) {
-            each.points().forEach(point -> ends.get(point.getPartition()).add(point));
-            for (BackupFile file : each.manifest().getMarksList()) {
-                chain.folder().marks(file).forEach(mark -> ends.get(mark.getPartition()).add(mark));
+        // Later backups have the marks of nodes that did not answer before.
+        for (Backup each : chain.backups()) {
+            try {
+                addMarks(chain, each, ends);
+            } catch (BackupException e) {
+                if (each.number() <= backup.number()) {
+                    throw e;
+                }
             }
         }
-        List<Integer> imprecise =
-                IntStream.range(0, ends.size())
-                        .filter(each -> !ends.get(each).isPrecise())
-                        .boxed()
-                        .toList();
+        List<Integer> cut = partitions(ends, PointInTime::isCutByRecovery);
+        if (!cut.isEmpty() && !approximate) {
+            throw new BackupException(
+                    Code.BACKUP_MISMATCH,
+                    "a recovery after %s has given up events of the partitions %s; restore a backup before number %d with --backup to get those that it has saved, or add --approximate to do without them"
+                            .formatted(time, cut, backup.number()));
+        }
+        List<Integer> imprecise = partitions(ends, end -> !end.isPrecise());
         RestorePlan plan =
                 new RestorePlan(
                         chain,
@@ -89,6 +97,20 @@ public final class RestorePlan {
                             .formatted(imprecise, time));
         }
         return plan;
+    }
+
+    private static void addMarks(BackupChain chain, Backup backup, List<PointInTime> ends) {
+        backup.points().forEach(point -> ends.get(point.getPartition()).add(point));
+        for (BackupFile file : backup.manifest().getMarksList()) {
+            chain.folder().marks(file).forEach(mark -> ends.get(mark.getPartition()).add(mark));
+        }
+    }
+
+    private static List<Integer> partitions(List<PointInTime> ends, Predicate<PointInTime> test) {
+        return IntStream.range(0, ends.size())
+                .filter(each -> test.test(ends.get(each)))
+                .boxed()
+                .toList();
     }
 
     /// {@return a plan for the events up to a position, and the rest of their transactions}

@@ -99,7 +99,9 @@ class RestorePlanTest {
     }
 
     @Test
-    void marksOfAnOlderHistoryCountUpToTheFork() {
+    void eventsThatALaterRecoveryGaveUpAreNotOmittedSilently() {
+        assertFails(Code.BACKUP_MISMATCH, () -> eventsAt(600, false));
+        assertThat(eventsAt(900, false)).isEqualTo(20);
         assertThat(eventsAt(600, true)).isEqualTo(10);
     }
 

@@ -63,6 +63,11 @@ public final class CallAccess {
         return StreamPrefixes.match(user.streamPrefixes(), event);
     }
 
+    /// {@return whether the call may see a stream}
+    public boolean canSee(String stream) {
+        return user.mayAccess(stream);
+    }
+
     /// Checks that the call may access a stream.
     ///
     /// @throws RefusedException if it may not

@@ -46,6 +46,7 @@ public final class NodeMonitor implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(NodeMonitor.class);
     private static final long STATUS_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long OUTDATED_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int SAMPLES_PER_CLOCK_CHECK = 10;
 
     /// Limits the number of time series. Further names are counted together.
@@ -64,6 +65,7 @@ public final class NodeMonitor implements AutoCloseable {
     private final RecentRate eventRate = new RecentRate(LatencyHistogram.RECENT_INTERVALS);
     private @Nullable EntrySizes sizes;
     private long samples;
+    private volatile long sampledAt;
     private volatile @Nullable NodeDetails details;
 
     private record StatusRequest(
@@ -86,7 +88,20 @@ public final class NodeMonitor implements AutoCloseable {
 
     /// {@return the last sample; empty while the node starts}
     public Optional<NodeDetails> details() {
-        return Optional.ofNullable(details);
+        NodeDetails last = details;
+        if (last == null
+                || System.nanoTime() - sampledAt < config.interval().toNanos() + OUTDATED_NANOS) {
+            return Optional.ofNullable(last);
+        }
+        // Sampling reads from the disk, too. An old sample must not pass for good health.
+        return Optional.of(
+                last.toBuilder()
+                        .addFindings(
+                                0,
+                                HealthCode.DISK_STALLED.finding(
+                                        last.getNode(),
+                                        "the node cannot sample its state, probably because reads hang, so its figures are out of date"))
+                        .build());
     }
 
     @Override
@@ -139,6 +154,7 @@ public final class NodeMonitor implements AutoCloseable {
         findings.checkReaders(node.memory().share(MemoryUse.RESPONSES), subscribers);
         NodeDetails sample = next.addAllFindings(findings.toList()).build();
         meters.update(sample, subscribers);
+        sampledAt = System.nanoTime();
         details = sample;
     }
 

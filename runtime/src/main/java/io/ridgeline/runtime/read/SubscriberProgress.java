@@ -24,6 +24,7 @@ public final class SubscriberProgress {
     private final long number = NUMBERS.incrementAndGet();
     private final long progressId;
     private final Subscriber identity;
+    private final String stream;
     private final List<SubscribedPartition> partitions;
     private final BooleanSupplier isBlocked;
     private volatile Lag lag = new Lag(0, 0, 0);
@@ -63,6 +64,7 @@ public final class SubscriberProgress {
         }
         this.partitions = partitions;
         this.isBlocked = isBlocked;
+        stream = request.getStream().getStream();
         progressId = request.getProgressId();
         identity =
                 Subscriber.newBuilder()
@@ -147,7 +149,7 @@ public final class SubscriberProgress {
     }
 
     /// {@return the message for operators}
-    public Subscriber describe(NodeId node) {
+    public Subscriber describe(NodeId node, CallAccess viewer) {
         Lag last = lag;
         Subscriber.Builder message =
                 identity.toBuilder()
@@ -157,6 +159,9 @@ public final class SubscriberProgress {
                         .setStalledSeconds(last.stalledSeconds());
         partitions.forEach(
                 each -> message.putPosition(each.partition().id().value(), each.takenSequence()));
+        if (!stream.isEmpty() && !viewer.canSee(stream)) {
+            message.setSource("stream");
+        }
         return message.build();
     }
 }

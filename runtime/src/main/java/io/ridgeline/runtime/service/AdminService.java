@@ -61,9 +61,11 @@ import io.ridgeline.runtime.layout.LayoutService;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.node.NodeVersion;
 import io.ridgeline.runtime.node.RunningNode;
+import io.ridgeline.runtime.read.StreamListing;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.ShardLoop;
+import io.ridgeline.runtime.verify.ReplicaVerifier;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.topology.Health;
@@ -87,8 +89,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     private final MonitoringCalls monitoring;
     private final AuditLog audit;
     private final BackupCalls backups;
-    private final VerifyReplicaCalls verifications = new VerifyReplicaCalls();
-    private final ListStreamsCalls streamListings = new ListStreamsCalls();
+    private final BlockingCalls verifications = new BlockingCalls("verifications", 4);
+    private final BlockingCalls queries = new BlockingCalls("monitoring queries", 64);
+    private final BlockingCalls streamListings = new BlockingCalls("searches for streams", 2);
 
     AdminService(Node node, AccessControl access, MonitoringCalls monitoring, AuditLog audit) {
         this.monitoring = monitoring;
@@ -128,19 +131,20 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void getNodeDetails(
             GetNodeDetailsRequest request, StreamObserver<NodeDetails> observer) {
-        MonitoringCalls.answer(observer, monitoring::details);
+        queries.answer(observer, monitoring::details);
     }
 
     @Override
     public void listSubscribers(
             ListSubscribersRequest request, StreamObserver<ListSubscribersResponse> observer) {
-        MonitoringCalls.answer(observer, () -> monitoring.subscribers(request));
+
+        queries.answer(observer, () -> monitoring.subscribers(request, CallAccess.current()));
     }
 
     @Override
     public void listAuditRecords(
             ListAuditRecordsRequest request, StreamObserver<ListAuditRecordsResponse> observer) {
-        MonitoringCalls.answer(
+        queries.answer(
                 observer,
                 () ->
                         ListAuditRecordsResponse.newBuilder()
@@ -151,7 +155,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void getDiagnostics(
             GetDiagnosticsRequest request, StreamObserver<GetDiagnosticsResponse> observer) {
-        MonitoringCalls.answer(observer, monitoring::diagnostics);
+        queries.answer(observer, monitoring::diagnostics);
     }
 
     @Override
@@ -166,16 +170,21 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void verifyReplica(
             VerifyReplicaRequest request, StreamObserver<VerifyReplicaResponse> observer) {
-        verifications.start(
-                node.running(),
-                request,
-                audit.ifChanged(request, response -> response.getRepairedEntries() > 0, observer));
+        verifications.answer(
+                audit.ifChanged(request, response -> response.getRepairedEntries() > 0, observer),
+                () ->
+                        ReplicaVerifier.verify(
+                                commands().localReplica(request.getPartition()), request));
     }
 
     @Override
     public void listStreams(
             ListStreamsRequest request, StreamObserver<ListStreamsResponse> observer) {
-        streamListings.start(node.running(), request, observer);
+        streamListings.answer(
+                observer,
+                () ->
+                        new StreamListing(request, CallAccess.current())
+                                .read(running().partitions(), running()::clientAddress));
     }
 
     @Override
@@ -315,11 +324,16 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
                 });
     }
 
-    private OperatorCommands commands() {
+    private RunningNode running() {
         RunningNode running = node.running();
         if (running == null) {
             throw new RefusedException(Refusal.starting());
         }
+        return running;
+    }
+
+    private OperatorCommands commands() {
+        RunningNode running = running();
         return new OperatorCommands(
                 node.configuration().node(),
                 running.partitions(),

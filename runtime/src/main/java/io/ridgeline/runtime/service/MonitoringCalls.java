@@ -1,12 +1,11 @@
 package io.ridgeline.runtime.service;
 
-import io.grpc.stub.StreamObserver;
-import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetDiagnosticsResponse;
 import io.ridgeline.api.v1.ListSubscribersRequest;
 import io.ridgeline.api.v1.ListSubscribersResponse;
 import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.api.v1.Subscriber;
+import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.observe.Diagnostics;
 import io.ridgeline.runtime.observe.NodeMonitor;
@@ -16,7 +15,6 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import jakarta.inject.Singleton;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Supplier;
 
 /// The methods of the admin API that show the state of the node.
 @Singleton
@@ -33,26 +31,11 @@ final class MonitoringCalls {
         this.diagnostics = diagnostics;
     }
 
-    /// Answers a call on a thread that may block.
-    static <R> void answer(StreamObserver<R> observer, Supplier<R> response) {
-        Thread.startVirtualThread(() -> {
-            try {
-                observer.onNext(response.get());
-                observer.onCompleted();
-            } catch (RefusedException e) {
-                observer.onError(e.refusal().toException());
-            } catch (RuntimeException e) {
-                observer.onError(
-                        Refusal.of(ErrorCode.INTERNAL, "internal error: " + e).toException());
-            }
-        });
-    }
-
     NodeDetails details() {
         return monitor.details().orElseThrow(() -> new RefusedException(Refusal.starting()));
     }
 
-    ListSubscribersResponse subscribers(ListSubscribersRequest request) {
+    ListSubscribersResponse subscribers(ListSubscribersRequest request, CallAccess viewer) {
         List<SubscriberProgress> remaining =
                 node.reads().subscribers().stream()
                         .filter(each -> each.number() >= request.getPageToken())
@@ -64,7 +47,7 @@ final class MonitoringCalls {
             if (bytes >= PAGE_BYTES_MAX) {
                 return page.setNextPageToken(each.number()).build();
             }
-            Subscriber subscriber = each.describe(node.configuration().node());
+            Subscriber subscriber = each.describe(node.configuration().node(), viewer);
             bytes += subscriber.getSerializedSize();
             page.addSubscribers(subscriber);
         }

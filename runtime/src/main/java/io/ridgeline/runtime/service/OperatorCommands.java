@@ -308,6 +308,13 @@ final class OperatorCommands {
         return reason;
     }
 
+    /// {@return a partition that has a replica on this node}
+    Partition localReplica(int number) {
+        Partition partition = partition(number);
+        requireLocal(partition);
+        return partition;
+    }
+
     private Partition partition(int number) {
         PartitionId id = new PartitionId(number);
         Partition partition = partitions.getIncludingSystem(id);
