@@ -65,8 +65,8 @@ class PluginTemplateIT {
             assertThat(used.exit()).as("%s", used).isZero();
             assertThat(used.out().lines().toList().getLast()).contains("Started");
             assertThat(node.data())
-                    .as("nothing but the name of the storage is on disk")
-                    .isDirectoryNotContaining("regex:.*(?<!storage-type)");
+                    .as("no events are on disk")
+                    .isDirectoryNotContaining("regex:.*(?<!storage-type|time-marks)");
         }
     }
 
