@@ -31,6 +31,7 @@ import io.ridgeline.client.internal.ServerAddress;
 import io.ridgeline.client.internal.SessionPosition;
 import io.ridgeline.client.internal.UnaryCalls;
 import io.ridgeline.client.internal.Utf8;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -137,7 +138,11 @@ public final class RidgelineClient implements AutoCloseable {
                                 cluster.interceptor(
                                         () -> self[0].isOfAnotherCluster(System.nanoTime())))
                         .eventLoopGroup(group)
-                        .channelType(EPOLL ? EpollSocketChannel.class : NioSocketChannel.class)
+                        // A class would be instantiated by reflection, which native executables
+                        // lack.
+                        .channelFactory(
+                                () -> EPOLL ? new EpollSocketChannel() : new NioSocketChannel(),
+                                InetSocketAddress.class)
                         .directExecutor()
                         .disableServiceConfigLookUp()
                         .disableRetry()
