@@ -1,4 +1,4 @@
-/// Records who changed what through the admin API.
+/// The audit log of admin operations.
 @NullMarked
 package io.ridgeline.runtime.audit;
 

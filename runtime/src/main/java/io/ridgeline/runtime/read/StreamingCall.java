@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.runtime.call.UnreadResponse;
 import io.ridgeline.runtime.call.UnreadResponses;
+import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.EncodedMessage;
@@ -153,12 +154,7 @@ abstract class StreamingCall<Q> extends ServerCall.Listener<Q> {
             if (e.kind() != StorageException.Kind.REMOVED) {
                 LOG.warnf("cannot read events: %s", e.getMessage());
             }
-            refuse(
-                    Refusal.of(
-                            e.kind() == StorageException.Kind.DAMAGED
-                                    ? ErrorCode.DAMAGED
-                                    : ErrorCode.NOT_READY,
-                            String.valueOf(e.getMessage())));
+            refuse(ReadRefusals.storageFailed(e));
         } catch (RuntimeException e) {
             // An internal error must not affect other calls on this thread.
             LOG.error("internal error while reading", e);

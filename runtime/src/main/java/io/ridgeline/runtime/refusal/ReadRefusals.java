@@ -4,6 +4,7 @@ import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.ReadIndexResult;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.storage.StorageException;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -215,5 +216,14 @@ public final class ReadRefusals {
                         partition.toString(),
                         "fork_sequence",
                         Long.toString(sharedSequence)));
+    }
+
+    /// {@return the error for a read that the storage could not serve}
+    public static Refusal storageFailed(StorageException failure) {
+        return Refusal.of(
+                failure.kind() == StorageException.Kind.DAMAGED
+                        ? ErrorCode.DAMAGED
+                        : ErrorCode.NOT_READY,
+                String.valueOf(failure.getMessage()));
     }
 }

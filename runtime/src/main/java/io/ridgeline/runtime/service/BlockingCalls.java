@@ -3,6 +3,7 @@ package io.ridgeline.runtime.service;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.storage.StorageException;
@@ -61,12 +62,7 @@ final class BlockingCalls {
     private Refusal refusal(RuntimeException failure) {
         return switch (failure) {
             case RefusedException refused -> refused.refusal();
-            case StorageException storage ->
-                    Refusal.of(
-                            storage.kind() == StorageException.Kind.DAMAGED
-                                    ? ErrorCode.DAMAGED
-                                    : ErrorCode.NOT_READY,
-                            String.valueOf(storage.getMessage()));
+            case StorageException storage -> ReadRefusals.storageFailed(storage);
             default -> {
                 LOG.error("internal error in one of the " + kind, failure);
                 yield Refusal.of(ErrorCode.INTERNAL, "internal error: " + failure);
