@@ -6,7 +6,6 @@ import io.ridgeline.engine.log.RestoredVote;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.quorum.Quorum;
-import io.ridgeline.spi.storage.EntryKind;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
@@ -47,7 +46,7 @@ class DataLossTest {
 
     private static long transactions(TestCluster cluster, String node) {
         return cluster.node(node).bucket.log(PARTITION).all().stream()
-                .filter(entry -> entry.kind() == EntryKind.TRANSACTION)
+                .filter(entry -> entry.hasEvents())
                 .count();
     }
 

@@ -97,7 +97,7 @@ public final class MemoryLog implements PartitionLog, LogReader {
     }
 
     private void index(Entry entry) {
-        if (entry.kind() != EntryKind.TRANSACTION) {
+        if (!entry.hasEvents()) {
             return;
         }
         Transaction transaction = entry.transaction();
@@ -138,7 +138,7 @@ public final class MemoryLog implements PartitionLog, LogReader {
         boolean follows =
                 entry.index() == entries.size() + 1
                         && entry.epoch() >= lastEpoch
-                        && (entry.kind() != EntryKind.TRANSACTION
+                        && (!entry.hasEvents()
                                 || entry.transaction().firstSequence() == nextSequence);
         if (!follows) {
             throw new IllegalArgumentException(entry + " behind " + position(entries.size()));
@@ -277,7 +277,7 @@ public final class MemoryLog implements PartitionLog, LogReader {
             long sequence, Direction direction, long lastIndex, int bytesMax) {
         List<Entry> found = new ArrayList<>();
         for (Entry entry : entries) {
-            if (entry.kind() == EntryKind.TRANSACTION
+            if (entry.hasEvents()
                     && entry.index() <= lastIndex
                     && (direction == Direction.FORWARD
                             ? entry.transaction().lastSequence() >= sequence

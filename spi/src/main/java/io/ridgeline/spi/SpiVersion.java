@@ -4,7 +4,7 @@ package io.ridgeline.spi;
 /// major version.
 public final class SpiVersion {
     /// Rises when providers for the previous version could fail.
-    public static final int MAJOR = 1;
+    public static final int MAJOR = 2;
 
     /// Rises when something was added that existing providers do not need.
     public static final int MINOR = 0;

@@ -150,7 +150,7 @@ public final class ReplicaLog {
         lastEpoch = entry.epoch();
         nextSequence += entry.eventCount();
         tail.add(nextSequence);
-        if (isSequenceUnsure && entry.kind() == EntryKind.TRANSACTION) {
+        if (isSequenceUnsure && entry.hasEvents()) {
             countEvents();
         }
         if (entry.kind() == EntryKind.CONFIGURATION) {
@@ -239,7 +239,7 @@ public final class ReplicaLog {
     private void prefetch(List<Entry> entries) {
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
-            if (entry.index() > lastIndex && entry.kind() == EntryKind.TRANSACTION) {
+            if (entry.index() > lastIndex && entry.hasEvents()) {
                 log.prefetch(entry.transaction());
             }
         }
@@ -255,7 +255,7 @@ public final class ReplicaLog {
     /// Checks the sequence and versions that the coordinator assigned (R-ER-4), as far as this log
     /// can be read.
     private void check(Entry entry) {
-        if (entry.kind() != EntryKind.TRANSACTION) {
+        if (!entry.hasEvents()) {
             return;
         }
         try {

@@ -64,7 +64,7 @@ final class MemoryLog implements PartitionLog {
                 entry.partition().equals(partition)
                         && entry.index() == last.index() + 1
                         && entry.epoch() >= last.epoch()
-                        && (entry.kind() != EntryKind.TRANSACTION
+                        && (!entry.hasEvents()
                                 || entry.transaction().firstSequence() == entries.nextSequence());
         if (!follows) {
             throw new IllegalArgumentException(

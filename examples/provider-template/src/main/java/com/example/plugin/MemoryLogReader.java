@@ -43,7 +43,7 @@ final class MemoryLogReader implements LogReader {
         if (entry.kind() == EntryKind.CONFIGURATION) {
             configurations.put(entry.index(), entry);
         }
-        if (entry.kind() == EntryKind.TRANSACTION) {
+        if (entry.hasEvents()) {
             Transaction transaction = entry.transaction();
             byFirstSequence.put(transaction.firstSequence(), entry);
             for (int i = 0; i < transaction.streams().size(); i++) {
@@ -69,7 +69,7 @@ final class MemoryLogReader implements LogReader {
             Entry entry = entries.removeLast();
             bytes += bytes(entry);
             configurations.remove(entry.index());
-            if (entry.kind() == EntryKind.TRANSACTION) {
+            if (entry.hasEvents()) {
                 Transaction transaction = entry.transaction();
                 byFirstSequence.remove(transaction.firstSequence());
                 for (int i = 0; i < transaction.streams().size(); i++) {

@@ -3,7 +3,6 @@ package io.ridgeline.runtime.read;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.List;
 import java.util.Set;
@@ -118,7 +117,7 @@ final class SubscriptionNotifier implements Partition.Listener {
     }
 
     private void wakeStreams(Entry entry) {
-        if (entry.kind() != EntryKind.TRANSACTION) {
+        if (!entry.hasEvents()) {
             return;
         }
         for (StreamKey stream : entry.transaction().streams()) {

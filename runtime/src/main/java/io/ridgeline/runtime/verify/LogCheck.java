@@ -8,7 +8,6 @@ import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.XxHash64;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.StorageException;
@@ -94,7 +93,7 @@ final class LogCheck {
             report(entry, "has epoch " + entry.epoch() + " after epoch " + cursor.getEpoch());
         }
         cursor.setIndex(Math.max(entry.index(), cursor.getIndex() + 1)).setEpoch(entry.epoch());
-        if (entry.kind() != EntryKind.TRANSACTION) {
+        if (!entry.hasEvents()) {
             return;
         }
         long sequence = entry.transaction().firstSequence();

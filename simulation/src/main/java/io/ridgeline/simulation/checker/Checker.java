@@ -371,7 +371,7 @@ public final class Checker implements DiskObserver {
         ChosenEvents events = log(partition).events();
         long next = firstSequence;
         for (Entry entry : entries) {
-            if (entry.kind() != EntryKind.TRANSACTION) {
+            if (!entry.hasEvents()) {
                 throw new Violation("reads hold events", "got " + entry);
             }
             int place = events.transactionIndex(next);

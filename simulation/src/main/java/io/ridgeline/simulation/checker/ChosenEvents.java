@@ -5,7 +5,6 @@ import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.EntryKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +34,7 @@ public final class ChosenEvents {
     }
 
     void onChosen(Entry entry) {
-        if (entry.kind() == EntryKind.TRANSACTION) {
+        if (entry.hasEvents()) {
             onTransaction(entry, entry.transaction());
         }
         sequenceEnds.add(nextSequence);

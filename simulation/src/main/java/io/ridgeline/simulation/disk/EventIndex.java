@@ -4,7 +4,6 @@ import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventLocation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +21,7 @@ final class EventIndex {
     private final Map<StreamKey, List<Entry>> byStream = new HashMap<>();
 
     void add(Entry entry) {
-        if (entry.kind() != EntryKind.TRANSACTION) {
+        if (!entry.hasEvents()) {
             return;
         }
         Transaction transaction = entry.transaction();
@@ -37,7 +36,7 @@ final class EventIndex {
     }
 
     void remove(Entry entry) {
-        if (entry.kind() != EntryKind.TRANSACTION) {
+        if (!entry.hasEvents()) {
             return;
         }
         Transaction transaction = entry.transaction();

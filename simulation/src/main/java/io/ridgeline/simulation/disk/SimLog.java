@@ -154,7 +154,7 @@ final class SimLog implements PartitionLog {
                 || !entry.partition().equals(partition)) {
             throw new IllegalArgumentException(entry + " does not follow " + last());
         }
-        if (entry.kind() == EntryKind.TRANSACTION
+        if (entry.hasEvents()
                 && entry.transaction().firstSequence() != sequenceEnd(entries.size())) {
             throw new IllegalArgumentException(
                     entry
@@ -163,9 +163,7 @@ final class SimLog implements PartitionLog {
                             + ", next is "
                             + sequenceEnd(entries.size()));
         }
-        boolean reserved =
-                entry.kind() != EntryKind.TRANSACTION
-                        && bucket.disk().isKept(DiskRule.SPACE_IS_RESERVED);
+        boolean reserved = !entry.hasEvents() && bucket.disk().isKept(DiskRule.SPACE_IS_RESERVED);
         if (bucket.disk().isFull() && !reserved) {
             throw new StorageException(
                     StorageException.Kind.FULL, "no space on the disk of " + bucket.disk().name());

@@ -6,7 +6,6 @@ import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.StorageException;
@@ -38,7 +37,7 @@ final class SimLogReader implements LogReader {
     /// {@return an entry with other contents, as a storage that does not verify checksums would
     /// serve it}
     private static Entry flipped(Entry entry) {
-        if (entry.kind() != EntryKind.TRANSACTION) {
+        if (!entry.hasEvents()) {
             return entry;
         }
         Transaction transaction = entry.transaction();
@@ -91,7 +90,7 @@ final class SimLogReader implements LogReader {
         boolean forward = direction == Direction.FORWARD;
         for (int i = 0; i < bounded.size(); i++) {
             Entry entry = bounded.get(forward ? i : bounded.size() - 1 - i);
-            if (entry.kind() != EntryKind.TRANSACTION) {
+            if (!entry.hasEvents()) {
                 continue;
             }
             Transaction transaction = entry.transaction();
@@ -146,7 +145,7 @@ final class SimLogReader implements LogReader {
     @Override
     public Optional<EventLocation> event(UUID id, long lastIndex) {
         for (Entry entry : log.entries()) {
-            if (entry.index() > lastIndex || entry.kind() != EntryKind.TRANSACTION) {
+            if (entry.index() > lastIndex || !entry.hasEvents()) {
                 continue;
             }
             Events events = entry.transaction().events();

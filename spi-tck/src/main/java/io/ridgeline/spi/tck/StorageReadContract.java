@@ -52,7 +52,7 @@ public abstract sealed class StorageReadContract extends StorageLogContract
     }
 
     private static List<Entry> events(List<Entry> entries) {
-        return entries.stream().filter(entry -> entry.kind() == EntryKind.TRANSACTION).toList();
+        return entries.stream().filter(entry -> entry.hasEvents()).toList();
     }
 
     private List<Entry> pages(Direction direction, long from, long lastIndex) {

@@ -1,7 +1,10 @@
 package io.ridgeline.spi.event;
 
 import io.ridgeline.spi.codec.ByteReader;
+import io.ridgeline.spi.codec.ByteWriter;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,6 +14,14 @@ import java.util.UUID;
 /// before the first event, and the methods return the properties of the event to which [#next] has
 /// moved. Not thread-safe.
 public final class Events {
+    /// The usual size of a purged event.
+    static final int PURGED_BYTES_GUESS = 48;
+
+    private static final int DIGEST_BYTES = 16;
+
+    /// Precedes the digest of a purged event: no tags, no metadata, no data, and extension 1.
+    private static final byte[] PURGED = {0, 0, 0, 1};
+
     private final Transaction transaction;
     private final byte[] bytes;
 
@@ -26,6 +37,7 @@ public final class Events {
     private int contentTypePlace;
     private long createdDelta;
     private int schemaId;
+    private int contentOffset;
     private int tagsOffset;
     private int tagCount;
     private int metadataOffset;
@@ -60,6 +72,7 @@ public final class Events {
         contentTypePlace = in.place(transaction.contentTypes().size());
         createdDelta = in.zigzag();
         schemaId = (int) in.varint();
+        contentOffset = in.position();
         tagCount = in.count(2);
         tagsOffset = in.position();
         for (int i = 0; i < 2 * tagCount; i++) {
@@ -217,8 +230,52 @@ public final class Events {
                 && schemaId == other.schemaId
                 && type().equals(other.type())
                 && contentType().equals(other.contentType())
-                // Tags, metadata, data and extension are adjacent, and have a single encoding.
-                && Arrays.equals(bytes, tagsOffset, end, other.bytes, other.tagsOffset, other.end)
-                && tagCount == other.tagCount;
+                && (isPurged() == other.isPurged()
+                        ? content().equals(other.content())
+                        : digest().equals(other.digest()));
+    }
+
+    /// {@return whether a trim has deleted the event, and its tags, metadata and data are gone}
+    public boolean isPurged() {
+        return end - contentOffset == PURGED.length + DIGEST_BYTES
+                && Arrays.equals(
+                        bytes,
+                        contentOffset,
+                        contentOffset + PURGED.length,
+                        PURGED,
+                        0,
+                        PURGED.length);
+    }
+
+    /// {@return tags, metadata, data and extension, which are adjacent and have a single encoding}
+    private ByteBuffer content() {
+        return ByteBuffer.wrap(bytes, contentOffset, end - contentOffset);
+    }
+
+    /// {@return the first half of the SHA-256 of the original content}
+    private ByteBuffer digest() {
+        if (isPurged()) {
+            return ByteBuffer.wrap(bytes, end - DIGEST_BYTES, DIGEST_BYTES);
+        }
+        try {
+            MessageDigest sha = MessageDigest.getInstance("SHA-256");
+            sha.update(content());
+            return ByteBuffer.wrap(sha.digest(), 0, DIGEST_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    /// Encodes the event again, and purges it if that is wanted and makes it shorter.
+    void write(ByteWriter out, boolean purge) {
+        int start = out.beginSized();
+        out.raw(ByteBuffer.wrap(bytes, idOffset, contentOffset - idOffset));
+        if (purge && end - contentOffset > PURGED.length + DIGEST_BYTES) {
+            out.raw(ByteBuffer.wrap(PURGED));
+            out.raw(digest());
+        } else {
+            out.raw(content());
+        }
+        out.endSized(start);
     }
 }

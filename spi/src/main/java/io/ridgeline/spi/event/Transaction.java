@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One or more events that are appended atomically. They may belong to several streams, but only to
@@ -38,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 ///   zigzag varint creation time minus base, varint schema id,
 ///   varint number of tags, followed by key and value of each as strings, sorted by key and value,
 ///   varint length and metadata, varint length and data,
-///   remaining bytes: extensions of later versions, which are kept unchanged
+///   remaining bytes: extensions of later versions, which are kept unchanged.
+///   A purged event has no tags, metadata and data, and as its extension the byte 1 and a digest
 /// ```
 public final class Transaction {
     private static final int FIRST_SEQUENCE = 0;
@@ -255,6 +257,26 @@ public final class Transaction {
             }
         }
         return true;
+    }
+
+    /// {@return whether this is a [Trim]}
+    public boolean isTrim() {
+        return types.getFirst().equals(Trim.TYPE);
+    }
+
+    /// {@return the encoded form in which some events have a digest instead of their content}
+    ///
+    /// Events whose content is no longer than a digest stay as they are. With all events selected,
+    /// the result is the same on every replica, whatever it has purged.
+    public ByteBuffer purgedPayload(Predicate<Events> isSelected) {
+        ByteWriter out =
+                new ByteWriter(eventsOffset - offset + eventCount * Events.PURGED_BYTES_GUESS);
+        out.raw(ByteBuffer.wrap(bytes, offset, eventsOffset - offset));
+        Events events = events();
+        while (events.next()) {
+            events.write(out, isSelected.test(events));
+        }
+        return out.finish();
     }
 
     byte[] bytes() {

@@ -2,8 +2,10 @@ package io.ridgeline.spi.storage;
 
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.MalformedDataException;
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import java.nio.ByteBuffer;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -18,19 +20,23 @@ import org.jspecify.annotations.Nullable;
 /// 12 u64 index, from 1
 /// 20 u64 epoch
 /// 28 u8  kind
-/// 29 u8  version of the payload's layout, 1
+/// 29 u8  version of the layout: 1, or 2 if events were purged
 /// 30 u16 flags, 0
 /// 32     payload
+///    u32 only in version 2: the original checksum, which counts as payload for the length
 /// ```
 ///
 /// Entries are immutable, and any thread may read them: do not change the bytes of a buffer after
-/// an entry was created from it. Entries of a partition with the same index and epoch are equal.
+/// an entry was created from it. Entries of a partition with the same index and epoch are equal,
+/// except for what each replica has [purged][#purge].
 public final class Entry {
     /// The length of the header, in bytes.
     public static final int HEADER_BYTES = 32;
 
     /// The version of the payload's layout.
     public static final int VERSION = 1;
+
+    private static final int PURGED_VERSION = 2;
 
     private static final int CHECKSUM = 4;
     private static final int PARTITION = 8;
@@ -62,7 +68,12 @@ public final class Entry {
             room = ByteBuffer.allocate(HEADER_BYTES + transaction.lengthBytes());
             room.put(HEADER_BYTES, transaction.payload(), 0, transaction.lengthBytes());
         }
-        seal(room, partition, position, EntryKind.TRANSACTION);
+        seal(
+                room,
+                partition,
+                position,
+                transaction.isTrim() ? EntryKind.TRIM : EntryKind.TRANSACTION,
+                VERSION);
         return new Entry(room, transaction);
     }
 
@@ -71,18 +82,43 @@ public final class Entry {
             PartitionId partition, LogPosition position, EntryKind kind, ByteBuffer payload) {
         ByteBuffer room = ByteBuffer.allocate(HEADER_BYTES + payload.remaining());
         room.put(HEADER_BYTES, payload, payload.position(), payload.remaining());
-        seal(room, partition, position, kind);
+        seal(room, partition, position, kind, VERSION);
+        return new Entry(room, null);
+    }
+
+    /// Frees the space of trimmed events: replaces their tags, metadata and data by a digest. The
+    /// result stands for this entry everywhere, also in catch-up and repair.
+    ///
+    /// @param isTrimmed selects events; it may accept only those that a confirmed trim has deleted
+    /// @return a shorter entry; this one if no space can be freed
+    public Entry purge(Predicate<Events> isTrimmed) {
+        if (kind != EntryKind.TRANSACTION) {
+            return this;
+        }
+        ByteBuffer payload = transaction().purgedPayload(isTrimmed);
+        int length = HEADER_BYTES + payload.remaining() + Integer.BYTES;
+        if (length >= lengthBytes()) {
+            return this;
+        }
+        ByteBuffer room = ByteBuffer.allocate(length);
+        room.put(HEADER_BYTES, payload, payload.position(), payload.remaining());
+        room.putInt(length - Integer.BYTES, originalChecksum());
+        seal(room, partition(), position(), kind, PURGED_VERSION);
         return new Entry(room, null);
     }
 
     private static void seal(
-            ByteBuffer room, PartitionId partition, LogPosition position, EntryKind kind) {
+            ByteBuffer room,
+            PartitionId partition,
+            LogPosition position,
+            EntryKind kind,
+            int version) {
         room.putInt(0, room.limit() - HEADER_BYTES);
         room.putInt(PARTITION, partition.value());
         room.putLong(INDEX, position.index());
         room.putLong(EPOCH, position.epoch());
         room.put(KIND, (byte) kind.code());
-        room.put(VERSION_OFFSET, (byte) VERSION);
+        room.put(VERSION_OFFSET, (byte) version);
         room.putShort(VERSION_OFFSET + 1, (short) 0);
         room.putInt(CHECKSUM, checksum(room, room.limit()));
     }
@@ -109,8 +145,11 @@ public final class Entry {
                             .formatted(encoded.getInt(CHECKSUM), found));
         }
         int version = encoded.get(VERSION_OFFSET) & 0xFF;
-        if (version != VERSION) {
-            throw new MalformedDataException("entry version " + version + ", known is " + VERSION);
+        if (version != VERSION && version != PURGED_VERSION) {
+            throw new MalformedDataException("entry version " + version + ", known are 1 and 2");
+        }
+        if (version == PURGED_VERSION && length < HEADER_BYTES + Integer.BYTES) {
+            throw new MalformedDataException("purged entry without its original checksum");
         }
         Entry entry = new Entry(encoded, null);
         buffer.position(start + length);
@@ -160,6 +199,22 @@ public final class Entry {
         return encoded.getInt(CHECKSUM);
     }
 
+    /// {@return the checksum that the entry had before any [#purge], which is the same on all
+    /// replicas}
+    public int originalChecksum() {
+        return isPurged() ? encoded.getInt(encoded.limit() - Integer.BYTES) : checksum();
+    }
+
+    /// {@return whether this is a result of [#purge]}
+    public boolean isPurged() {
+        return encoded.get(VERSION_OFFSET) == PURGED_VERSION;
+    }
+
+    /// {@return whether the payload is a [#transaction]}
+    public boolean hasEvents() {
+        return kind == EntryKind.TRANSACTION || kind == EntryKind.TRIM;
+    }
+
     /// {@return the length of the encoded entry in bytes, header included}
     public int lengthBytes() {
         return encoded.limit();
@@ -172,15 +227,16 @@ public final class Entry {
 
     /// {@return the payload; do not change it}
     public ByteBuffer payload() {
-        return encoded.slice(HEADER_BYTES, encoded.limit() - HEADER_BYTES);
+        return encoded.slice(
+                HEADER_BYTES, encoded.limit() - HEADER_BYTES - (isPurged() ? Integer.BYTES : 0));
     }
 
     /// {@return the payload as a transaction, which is validated at the first call}
     ///
     /// @throws MalformedDataException if the payload is invalid
-    /// @throws IllegalStateException if the entry is of another kind
+    /// @throws IllegalStateException if the entry has no events
     public Transaction transaction() {
-        if (kind != EntryKind.TRANSACTION) {
+        if (!hasEvents()) {
             throw new IllegalStateException("entry " + position() + " is " + kind);
         }
         Transaction known = transaction;
@@ -193,7 +249,7 @@ public final class Entry {
 
     /// {@return the number of events, and so of the sequences that the entry takes}
     public int eventCount() {
-        return kind == EntryKind.TRANSACTION ? transaction().eventCount() : 0;
+        return hasEvents() ? transaction().eventCount() : 0;
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.ridgeline.spi.storage;
 
 import io.ridgeline.spi.codec.MalformedDataException;
 
-/// The kind of a log entry. Only a [#TRANSACTION] has events, which take sequences.
+/// The kind of a log entry. Only [#TRANSACTION] and [#TRIM] have events, which take sequences.
 public enum EntryKind {
     /// Events. The payload is an [io.ridgeline.spi.event.Transaction].
     TRANSACTION(1),
@@ -12,7 +12,10 @@ public enum EntryKind {
     /// version, slots and skipped events.
     CONFIGURATION(3),
     /// The placeholder for a lost entry without events, see [Condition.GaveUp].
-    GIVEN_UP(5);
+    GIVEN_UP(5),
+    /// Deletes the oldest events of a stream. The payload is a transaction with one event, see
+    /// [io.ridgeline.spi.event.Trim]. Storage indexes it like any other.
+    TRIM(8);
 
     private final int code;
 
@@ -34,9 +37,10 @@ public enum EntryKind {
             case 2 -> EPOCH_START;
             case 3 -> CONFIGURATION;
             case 5 -> GIVEN_UP;
+            case 8 -> TRIM;
             default ->
                     throw new MalformedDataException(
-                            "entry kind " + code + " is unknown; known: 1, 2, 3 and 5");
+                            "entry kind " + code + " is unknown; known: 1, 2, 3, 5 and 8");
         };
     }
 }

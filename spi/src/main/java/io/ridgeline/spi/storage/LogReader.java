@@ -1,16 +1,20 @@
 package io.ridgeline.spi.storage;
 
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Trim;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /// Reads the log of a partition. Any thread may call it while the owner appends. Calls may block on
 /// the disk.
 ///
 /// Queries see all entries up to `lastIndex`, durable or not. To show only confirmed entries, pass
-/// the index of the watermark. Confirmed entries never change, while a truncation may remove others
-/// between two calls.
+/// the index of the watermark. Confirmed entries change only by [Entry#purge], while a truncation
+/// may remove others between two calls.
 ///
 /// Every entry that comes from the disk is verified by its checksum. A damaged entry is never
 /// returned: the query returns the entries before it, or throws [StorageException] of kind
@@ -75,4 +79,50 @@ public interface LogReader {
     ///
     /// @param lastIndex the last index, inclusive
     Optional<EventLocation> event(UUID id, long lastIndex);
+
+    /// Searches a limited part of the log for the transactions that may match a query.
+    ///
+    /// The default scans the log. A storage with an index by (key, tag) and (key, type) examines,
+    /// for each item of the query, about as many events as its rarest tag has in the range (D5).
+    ///
+    /// @param lastIndex the last index, inclusive
+    /// @param bytesMax the total size of the candidates after which to stop
+    default Search.Page search(Search search, long lastIndex, int bytesMax) {
+        List<Entry> next =
+                transactions(search.afterSequence() + 1, Direction.FORWARD, lastIndex, bytesMax);
+        if (next.isEmpty()) {
+            return Search.Page.END;
+        }
+        long lastSequence = next.getLast().transaction().lastSequence();
+        return new Search.Page(
+                next,
+                lastSequence,
+                (int) (lastSequence - search.afterSequence()),
+                next.getLast().index() == lastIndex);
+    }
+
+    /// {@return false if the log has no entry of kind [EntryKind#TRIM]}
+    ///
+    /// Every read asks this, to avoid [#firstVersions], so it must be cheap. True is always a
+    /// correct answer.
+    default boolean mayHaveTrims() {
+        return true;
+    }
+
+    /// Looks up the last [Trim] of some streams. The other queries ignore trims: their callers hide
+    /// the deleted events.
+    ///
+    /// @param lastIndex the last index, inclusive
+    /// @return the first version that remains, for each of the streams that has a trim
+    default Map<StreamKey, Long> firstVersions(Set<StreamKey> streams, long lastIndex) {
+        Map<StreamKey, Long> versions = new HashMap<>();
+        for (StreamKey stream : streams) {
+            List<Entry> last =
+                    stream(Trim.streamOf(stream), Long.MAX_VALUE, Direction.BACKWARD, lastIndex, 1);
+            if (!last.isEmpty()) {
+                versions.put(stream, Trim.firstVersion(last.getFirst().transaction()));
+            }
+        }
+        return versions;
+    }
 }

@@ -80,6 +80,9 @@ public interface PartitionLog {
     /// transactions at once.
     default void prefetch(Transaction transaction) {}
 
+    /// Announces a [LogReader#search] up to the end of the log, for the condition of an append.
+    default void prefetch(Search search) {}
+
     /// {@return the version of a stream's last event, unconfirmed events included; −1 if the stream
     /// has no events}
     long lastVersion(StreamKey stream);

@@ -6,7 +6,6 @@ import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.StorageException;
@@ -263,9 +262,7 @@ final class FileLogReader implements LogReader {
     }
 
     private static int placeOf(StreamKey stream, Entry entry) {
-        return entry.kind() == EntryKind.TRANSACTION
-                ? entry.transaction().streams().indexOf(stream)
-                : -1;
+        return entry.hasEvents() ? entry.transaction().streams().indexOf(stream) : -1;
     }
 
     /// {@return the version after an entry's events of a stream}
@@ -322,7 +319,7 @@ final class FileLogReader implements LogReader {
     }
 
     private static int placeOf(@Nullable String partitionKey, UUID id, Entry entry) {
-        if (entry.kind() != EntryKind.TRANSACTION
+        if (!entry.hasEvents()
                 || (partitionKey != null
                         && !entry.transaction().partitionKey().equals(partitionKey))) {
             return -1;

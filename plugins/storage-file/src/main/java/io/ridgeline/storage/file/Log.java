@@ -4,7 +4,6 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
@@ -121,7 +120,7 @@ final class Log implements PartitionLog {
                     StorageException.Kind.TOO_LARGE,
                     entry + " is too large; the limit is " + ENTRY_BYTES_MAX + " bytes");
         }
-        boolean isTransaction = entry.kind() == EntryKind.TRANSACTION;
+        boolean isTransaction = entry.hasEvents();
         if (isTransaction && !canFollow(entry.transaction())) {
             throw new IllegalArgumentException(
                     "%s begins at sequence %d, but the next sequence of partition %s is %d"

@@ -544,10 +544,7 @@ final class Workload {
     private void checkReads(PartitionLog log, Model model) {
         long last = model.entries.size();
         assertThat(log.state().last().index()).isEqualTo(last);
-        List<Entry> events =
-                model.entries.stream()
-                        .filter(entry -> entry.kind() == EntryKind.TRANSACTION)
-                        .toList();
+        List<Entry> events = model.entries.stream().filter(entry -> entry.hasEvents()).toList();
         assertThat(TestEntries.bytes(log.reader().entries(1, last, Integer.MAX_VALUE)))
                 .isEqualTo(TestEntries.bytes(model.entries));
         for (Entry entry : model.entries) {

@@ -4,7 +4,6 @@ import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.EntryKind;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +61,7 @@ final class EventTable {
     static void insert(SqlBatch batch, List<Entry> entries) throws SQLException {
         List<@Nullable Object[]> rows = new ArrayList<>();
         for (Entry entry : entries) {
-            if (entry.kind() == EntryKind.TRANSACTION) {
+            if (entry.hasEvents()) {
                 addRows(entry, rows);
             }
         }

@@ -106,7 +106,11 @@ final class LogTable {
         String sql =
                 ROW
                         + "WHERE partition = ? AND index BETWEEN ? AND ?"
-                        + (withEvents ? " AND kind = " + EntryKind.TRANSACTION.code() : "")
+                        + (withEvents
+                                ? " AND kind IN (%d, %d)"
+                                        .formatted(
+                                                EntryKind.TRANSACTION.code(), EntryKind.TRIM.code())
+                                : "")
                         + " ORDER BY index"
                         + (direction == Direction.FORWARD ? "" : " DESC")
                         + " LIMIT ?";

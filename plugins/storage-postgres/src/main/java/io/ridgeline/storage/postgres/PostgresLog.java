@@ -4,7 +4,6 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
@@ -147,8 +146,7 @@ final class PostgresLog implements PartitionLog {
         if (!entry.partition().equals(partition)
                 || entry.index() != last.index() + 1
                 || entry.epoch() < last.epoch()
-                || (entry.kind() == EntryKind.TRANSACTION
-                        && entry.transaction().firstSequence() != nextSequence)) {
+                || (entry.hasEvents() && entry.transaction().firstSequence() != nextSequence)) {
             throw new IllegalArgumentException(
                     "%s does not follow %s/%s with next sequence %d"
                             .formatted(entry, partition, last, nextSequence));

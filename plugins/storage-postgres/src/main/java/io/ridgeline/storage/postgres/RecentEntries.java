@@ -56,7 +56,7 @@ final class RecentEntries {
     synchronized void add(Entry entry) {
         entries.add(entry);
         bytes += entry.lengthBytes();
-        if (entry.kind() == EntryKind.TRANSACTION) {
+        if (entry.hasEvents()) {
             transactions.add(entry);
             Transaction transaction = entry.transaction();
             for (StreamKey stream : transaction.streams()) {
@@ -78,7 +78,7 @@ final class RecentEntries {
         while (!entries.isEmpty() && entries.getLast().index() > lastIndex) {
             Entry removed = entries.removeLast();
             events += removed.eventCount();
-            if (removed.kind() == EntryKind.TRANSACTION) {
+            if (removed.hasEvents()) {
                 transactions.removeLast();
             }
             forget(removed);
@@ -92,7 +92,7 @@ final class RecentEntries {
         List<Entry> removed = entries.subList(0, count);
         int withEvents = 0;
         for (Entry each : removed) {
-            withEvents += each.kind() == EntryKind.TRANSACTION ? 1 : 0;
+            withEvents += each.hasEvents() ? 1 : 0;
             forget(each);
         }
         removed.clear();
@@ -102,7 +102,7 @@ final class RecentEntries {
 
     private void forget(Entry entry) {
         bytes -= entry.lengthBytes();
-        if (entry.kind() != EntryKind.TRANSACTION) {
+        if (!entry.hasEvents()) {
             return;
         }
         for (StreamKey stream : entry.transaction().streams()) {

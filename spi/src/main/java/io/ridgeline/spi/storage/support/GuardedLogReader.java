@@ -6,9 +6,12 @@ import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
+import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Supplier;
@@ -87,5 +90,20 @@ public final class GuardedLogReader implements LogReader {
     @Override
     public Optional<EventLocation> event(UUID id, long lastIndex) {
         return query(() -> reader.event(id, lastIndex));
+    }
+
+    @Override
+    public Search.Page search(Search search, long lastIndex, int bytesMax) {
+        return query(() -> reader.search(search, lastIndex, bytesMax));
+    }
+
+    @Override
+    public boolean mayHaveTrims() {
+        return query(reader::mayHaveTrims);
+    }
+
+    @Override
+    public Map<StreamKey, Long> firstVersions(Set<StreamKey> streams, long lastIndex) {
+        return query(() -> reader.firstVersions(streams, lastIndex));
     }
 }

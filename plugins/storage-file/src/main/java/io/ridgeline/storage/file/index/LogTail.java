@@ -156,7 +156,7 @@ final class LogTail {
         if (next < count && epochs[next] < entry.epoch()) {
             return false;
         }
-        return entry.kind() != EntryKind.TRANSACTION
+        return !entry.hasEvents()
                 || (entry.transaction().firstSequence() >= firstSequences[row]
                         && entry.transaction().lastSequence() < nextKnownSequence(entry.index()));
     }

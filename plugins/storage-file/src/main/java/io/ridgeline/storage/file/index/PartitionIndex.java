@@ -5,7 +5,6 @@ import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.storage.file.manifest.EntryLocation;
 import io.ridgeline.storage.file.segment.Location;
 import java.util.List;
@@ -79,7 +78,7 @@ public final class PartitionIndex {
     }
 
     private void addEvents(Entry entry, MemTable table) {
-        if (entry.kind() != EntryKind.TRANSACTION) {
+        if (!entry.hasEvents()) {
             return;
         }
         Transaction transaction = entry.transaction();
@@ -156,7 +155,7 @@ public final class PartitionIndex {
                 bucket.streamVersions().removeAll(logId);
             }
             long sequence =
-                    entry.kind() == EntryKind.TRANSACTION
+                    entry.hasEvents()
                             ? entry.transaction().firstSequence()
                             : nextSequenceAfter(index - 1);
             tail.replace(
@@ -438,7 +437,7 @@ public final class PartitionIndex {
         return known.count() > 0
                 && known.length(0) == entry.lengthBytes()
                 && epochAt(index) == entry.epoch()
-                && (entry.kind() != EntryKind.TRANSACTION
+                && (!entry.hasEvents()
                         || entry.transaction().lastSequence() + 1 == nextSequenceAfter(index));
     }
 

@@ -97,7 +97,7 @@ public final class SortedRunVerifier {
             }
             for (int row = (int) (index - block.firstIndex); row < block.count; row++) {
                 @Nullable Entry entry = verifyEntry(run, range, block, row);
-                if (entry != null && entry.kind() == EntryKind.TRANSACTION) {
+                if (entry != null && entry.hasEvents()) {
                     addPostings(entry, salt, expected);
                     verifyIdRange(run, entry);
                 }
@@ -197,7 +197,7 @@ public final class SortedRunVerifier {
                                 block.firstIndex + row,
                                 block.locations[row],
                                 block.lengths[row]);
-                if (entry != null && entry.kind() == EntryKind.TRANSACTION) {
+                if (entry != null && entry.hasEvents()) {
                     lookUp(run, range.logId(), entry);
                 }
             }

@@ -1,0 +1,89 @@
+package io.ridgeline.spi.event;
+
+import io.ridgeline.spi.codec.MalformedDataException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.UUID;
+
+/// A request to delete the oldest events of a stream.
+///
+/// In the log, a trim is a transaction with one event in the stream's [trim stream][#streamOf],
+/// which readers never see. Its metadata is the request, as two u64. Its data is the result, as one
+/// u64: the stream's *first version*, below which all events are deleted. The coordinator assigns
+/// it. It never falls, so only the last trim of a stream counts.
+///
+/// @param stream the stream to trim
+/// @param lastVersion the last version to delete, from 0; may be beyond the end
+/// @param keepLast the number of the newest events to keep in any case, from 0
+public record Trim(StreamKey stream, long lastVersion, long keepLast) {
+    /// The type of the event.
+    public static final String TYPE = "$trim";
+
+    private static final String STREAM_PREFIX = TYPE + "/";
+
+    /// {@return the stream that records the trims of a stream}
+    public static StreamKey streamOf(StreamKey trimmed) {
+        return new StreamKey(trimmed.partitionKey(), STREAM_PREFIX + trimmed.stream());
+    }
+
+    /// {@return the request in a transaction}
+    ///
+    /// @throws MalformedDataException if the transaction is not a valid trim
+    public static Trim of(Transaction transaction) {
+        Events event = event(transaction);
+        ByteBuffer request = event.metadata();
+        return new Trim(
+                new StreamKey(
+                        transaction.partitionKey(),
+                        event.stream().substring(STREAM_PREFIX.length())),
+                request.getLong(),
+                request.getLong());
+    }
+
+    /// {@return the first version that remains after the trim in a transaction}
+    ///
+    /// @throws MalformedDataException if the transaction is not a valid trim
+    public static long firstVersion(Transaction transaction) {
+        return event(transaction).data().getLong();
+    }
+
+    /// Sets the result of a trim, before an entry is created from its transaction.
+    public static void assign(Transaction transaction, long firstVersion) {
+        transaction.payload().putLong(event(transaction).dataPosition(), firstVersion);
+    }
+
+    private static Events event(Transaction transaction) {
+        Events event = transaction.events();
+        if (!transaction.isTrim()
+                || transaction.eventCount() != 1
+                || !event.next()
+                || !event.stream().startsWith(STREAM_PREFIX)
+                || event.metadataLength() != 2 * Long.BYTES
+                || event.dataLength() != Long.BYTES) {
+            throw new MalformedDataException("the transaction is not a valid trim");
+        }
+        return event;
+    }
+
+    /// {@return a transaction with this request} It deletes nothing until [#assign] is called.
+    ///
+    /// @param id the idempotency key
+    /// @param createdMicros the time of the request, in microseconds since 1970
+    public Transaction toTransaction(UUID id, long createdMicros) {
+        ByteBuffer request =
+                ByteBuffer.allocate(2 * Long.BYTES).putLong(lastVersion).putLong(keepLast).flip();
+        return Transaction.of(
+                stream.partitionKey(),
+                List.of(
+                        new NewEvent(
+                                id,
+                                streamOf(stream).stream(),
+                                TYPE,
+                                "",
+                                createdMicros,
+                                0,
+                                List.of(),
+                                request,
+                                ByteBuffer.allocate(Long.BYTES))));
+    }
+}
