@@ -1,9 +1,13 @@
 package io.ridgeline.cli;
 
 import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.Query;
 import io.ridgeline.client.Read;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -16,7 +20,7 @@ import picocli.CommandLine.ParentCommand;
         description = "Print existing events.",
         footer = {
             "",
-            "--from is inclusive: a version with --stream, a sequence with --partition, "
+            "--from is inclusive: a version with --stream, a sequence with --partition or --partition-key, "
                     + "or a sequence in every partition with --all. Without --limit, all events are "
                     + "printed."
         })
@@ -35,6 +39,12 @@ final class ReadCommand implements Callable<Integer> {
     @Option(names = "--backward", description = "Print the newest events first.")
     boolean backward;
 
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Only events from this time on, such as 2026-12-24T18:00:00Z.")
+    @Nullable Instant since;
+
     @SuppressWarnings("NullAway.Init") // set by picocli
     ReadCommand() {}
 
@@ -42,7 +52,7 @@ final class ReadCommand implements Callable<Integer> {
     public Integer call() {
         Source what = source.source();
         boolean all = what instanceof Source.Everything;
-        if (all && backward) {
+        if (backward && (all || what instanceof Source.OneKey)) {
             throw source.wrong("--backward needs --stream or --partition");
         }
         long first = from == null ? -1 : source.number("--from", from);
@@ -57,6 +67,17 @@ final class ReadCommand implements Callable<Integer> {
                 read.after(SourceOptions.before(client, first));
             } else if (first >= 0) {
                 read.from(first);
+            }
+            if (!source.types.isEmpty() || !source.tags.isEmpty()) {
+                read.matching(
+                        new Query(
+                                List.of(
+                                        new Query.Item(
+                                                Set.copyOf(source.types),
+                                                Set.copyOf(source.tags)))));
+            }
+            if (since != null) {
+                read.since(since);
             }
             if (count >= 0) {
                 read.limit(count);

@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
             GetCommand.class,
             StreamsCommand.class,
             SubscribeCommand.class,
+            TrimCommand.class,
             StatusCommand.class,
             HealthCommand.class,
             SubscribersCommand.class,

@@ -4,6 +4,8 @@ import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.Tag;
+import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,7 +24,7 @@ final class SourceOptions {
     @Option(
             names = "--partition-key",
             paramLabel = "K",
-            description = "The partition key of the stream, if it is not the stream itself.")
+            description = "The partition key of the stream. Alone: the events of this key.")
     @Nullable String partitionKey;
 
     @Option(names = "--partition", paramLabel = "P", description = "The events of this partition.")
@@ -31,18 +33,34 @@ final class SourceOptions {
     @Option(names = "--all", description = "The events of all partitions.")
     boolean all;
 
+    @Option(
+            names = "--type",
+            paramLabel = "T",
+            description = "Only events of this type; can be repeated for alternatives.")
+    List<String> types = List.of();
+
+    @Option(
+            names = "--tag",
+            paramLabel = "K=V",
+            converter = TagConverter.class,
+            description = "Only events with this tag; can be repeated to require several.")
+    List<Tag> tags = List.of();
+
     SourceOptions() {
         // Set by picocli before a command runs.
         spec = CommandSpec.create();
     }
 
     Source source() {
-        int given = (stream == null ? 0 : 1) + (partition == null ? 0 : 1) + (all ? 1 : 0);
+        int given =
+                (stream == null && partitionKey == null ? 0 : 1)
+                        + (partition == null ? 0 : 1)
+                        + (all ? 1 : 0);
         if (given != 1) {
-            throw wrong("one of --stream, --partition and --all is needed");
+            throw wrong("one of --stream, --partition-key, --partition and --all is needed");
         }
         if (partitionKey != null && stream == null) {
-            throw wrong("--partition-key needs --stream");
+            return Source.key(partitionKey);
         }
         if (stream != null) {
             return partitionKey == null

@@ -7,7 +7,6 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Subscription;
 import io.ridgeline.client.SubscriptionBuilder;
-import io.ridgeline.client.Tag;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -45,23 +44,10 @@ final class SubscribeCommand implements Callable<Integer> {
     List<String> prefixes = List.of();
 
     @Option(
-            names = "--type",
-            paramLabel = "T",
-            description = "Only events of this type; can be repeated for alternatives.")
-    List<String> types = List.of();
-
-    @Option(
             names = "--name",
             paramLabel = "NAME",
             description = "The name under which operators see the subscription.")
     String name = "";
-
-    @Option(
-            names = "--tag",
-            paramLabel = "K=V",
-            converter = TagConverter.class,
-            description = "Only events with this tag; can be repeated to require several.")
-    List<Tag> tags = List.of();
 
     @Option(names = "--count", paramLabel = "N", description = "Stop after this many events.")
     @Nullable String count;
@@ -93,8 +79,8 @@ final class SubscribeCommand implements Callable<Integer> {
                 builder.from(first);
             }
             prefixes.forEach(builder::streamPrefix);
-            types.forEach(builder::type);
-            tags.forEach(tag -> builder.tag(tag.key(), tag.value()));
+            source.types.forEach(builder::type);
+            source.tags.forEach(tag -> builder.tag(tag.key(), tag.value()));
             Printing printing =
                     new Printing(new EventPrinter(terminal, common.json), most, untilLive);
             try (Subscription subscription = builder.start(printing)) {

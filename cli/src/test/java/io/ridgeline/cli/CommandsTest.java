@@ -518,7 +518,7 @@ class CommandsTest {
         void mentionsTheHelp() {
             assertThat(run("read").err())
                     .isEqualTo(
-                            "ridgeline: one of --stream, --partition and --all is needed\nTry 'ridgeline read --help'.\n");
+                            "ridgeline: one of --stream, --partition-key, --partition and --all is needed\nTry 'ridgeline read --help'.\n");
             assertThat(run("explode").err()).startsWith("ridgeline: there is no command 'explode'");
         }
     }

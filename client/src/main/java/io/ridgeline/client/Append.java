@@ -5,10 +5,12 @@ import com.google.protobuf.CodedOutputStream;
 import io.ridgeline.api.v1.AppendCondition;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendStreamRequest;
+import io.ridgeline.api.v1.QueryCondition;
 import io.ridgeline.api.v1.StreamCondition;
 import io.ridgeline.client.internal.EncodedAppend;
 import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.FailureException;
+import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.Slots;
 import io.ridgeline.client.internal.Utf8;
 import java.io.IOException;
@@ -34,6 +36,7 @@ public final class Append {
     private final List<EventData> events = new ArrayList<>(1);
     private final List<byte[]> streamOfEvent = new ArrayList<>(1);
     private final Map<String, Expect> conditions = new LinkedHashMap<>(2);
+    private final List<QueryCondition> queries = new ArrayList<>();
     private final String firstStream;
     private final byte[] firstStreamBytes;
     private String stream;
@@ -42,6 +45,7 @@ public final class Append {
     private @Nullable String partitionKey;
     private @Nullable Duration timeout;
     private String traceparent = "";
+    private io.ridgeline.api.v1.@Nullable Trim trim;
 
     Append(RidgelineClient client, String stream) {
         this.client = client;
@@ -76,6 +80,36 @@ public final class Append {
     /// @param expect the condition
     public Append expect(Expect expect) {
         conditions.put(stream, expect);
+        return this;
+    }
+
+    /// Adds the condition that the partition key has no event after a position that matches a
+    /// query. Trimmed events do not count.
+    ///
+    /// Otherwise the append fails with a [QueryConflictException]. It fails with
+    /// [ErrorCode#CONDITION_TOO_WIDE] if the server would have to examine more than about 10,000
+    /// events, and with [ErrorCode#POSITION_INVALID] if the position is from elsewhere.
+    ///
+    /// @param after [QueryResult#position] of the same key; [Position#START] for all of its events
+    /// @throws IllegalArgumentException if the position covers several partitions
+    public Append expectNone(Query query, Position after) {
+        var position = PositionCodec.encode(after);
+        if (position.getPartitionsCount() > 1) {
+            throw new IllegalArgumentException(
+                    "the position covers several partitions; use that of a read of the partition key");
+        }
+        QueryCondition.Builder condition =
+                QueryCondition.newBuilder()
+                        .setQuery(query.toMessage())
+                        .setClusterId(position.getClusterId());
+        position.getPartitionsList().forEach(condition::setAfter);
+        queries.add(condition.build());
+        return this;
+    }
+
+    /// Sends a trim instead of events.
+    Append trim(io.ridgeline.api.v1.Trim message) {
+        trim = message;
         return this;
     }
 
@@ -119,7 +153,8 @@ public final class Append {
     /// appends are in flight.
     ///
     /// @return the position and versions of the events
-    /// @throws VersionConflictException if a condition did not hold
+    /// @throws VersionConflictException if a stream does not have the expected version
+    /// @throws QueryConflictException if an event matches a query
     /// @throws IndeterminateException if the outcome is unknown: send the same object again
     /// @throws RidgelineException if it failed for another reason
     /// @throws IllegalStateException if there are no events, if several streams have no partition
@@ -193,7 +228,7 @@ public final class Append {
 
     /// {@return the transaction in protobuf's wire format}
     EncodedAppend encode(Duration defaultTimeout) {
-        if (events.isEmpty()) {
+        if (events.isEmpty() && trim == null) {
             throw new IllegalStateException("a transaction needs an event");
         }
         if (partitionKey == null && severalStreams) {
@@ -239,6 +274,10 @@ public final class Append {
                         AppendCondition.newBuilder().setStream(condition(name, expect)));
             }
         });
+        queries.forEach(query -> request.addConditionsBuilder().setNoMatch(query));
+        if (trim != null) {
+            request.setTrim(trim);
+        }
         return request.build();
     }
 

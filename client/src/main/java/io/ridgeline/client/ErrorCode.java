@@ -54,6 +54,16 @@ public enum ErrorCode {
     /// After the operator's command, partitions would have fewer replicas than configured. Add a
     /// node first.
     WOULD_LOSE_REDUNDANCY,
+    /// An event matches the query of a condition. See [QueryConflictException].
+    QUERY_CONFLICT,
+    /// A condition would have to examine too many events. Read its query, and use the position of
+    /// the result. Detail: `searched_sequence`.
+    CONDITION_TOO_WIDE,
+    /// The position of a condition is from another cluster, partition or history. Read its query
+    /// again.
+    POSITION_INVALID,
+    /// The request needs a newer release on all nodes, and a finished upgrade.
+    UPGRADE_REQUIRED,
     /// No server could be reached, or the connection was lost.
     UNAVAILABLE,
     /// The client was closed, or an earlier transaction of an [Appender] failed.

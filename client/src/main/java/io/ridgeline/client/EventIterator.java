@@ -2,6 +2,9 @@ package io.ridgeline.client;
 
 import static io.ridgeline.api.v1.ReadResponse.EVENTS_FIELD_NUMBER;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.ridgeline.api.v1.PartitionPosition;
+import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.client.internal.Cursor;
@@ -40,7 +43,7 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
         if (next == null && !ended) {
             try {
                 next = advance();
-            } catch (MalformedProtoException e) {
+            } catch (MalformedProtoException | InvalidProtocolBufferException e) {
                 close();
                 throw RidgelineException.malformed(e, Outcome.NOTHING_HAPPENED);
             } catch (FailureException e) {
@@ -50,7 +53,7 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
                 close();
             }
         }
-        return next != null;
+        return next != null && !ended;
     }
 
     /// {@return the next event}
@@ -67,7 +70,7 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
         return event;
     }
 
-    private @Nullable RecordedEvent advance() {
+    private @Nullable RecordedEvent advance() throws InvalidProtocolBufferException {
         if (remaining == 0) {
             return null;
         }
@@ -78,6 +81,10 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
                 int field = current.field();
                 if (field == 0) {
                     break;
+                }
+                if (field == ReadResponse.POSITION_FIELD_NUMBER) {
+                    cursor.acceptSearched(PartitionPosition.parseFrom(current.bytes()));
+                    continue;
                 }
                 if (field != EVENTS_FIELD_NUMBER) {
                     current.skip();
@@ -105,11 +112,21 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
         }
     }
 
+    /// {@return the position of the last event that was returned} At the end of a read of
+    /// [Source#key], it is the end of the range that was searched, for [Append#expectNone].
+    ///
+    /// @throws IllegalStateException between a [#hasNext] that has found an event, and its [#next]
+    public Position position() {
+        if (next != null) {
+            throw new IllegalStateException("take the next event before asking for the position");
+        }
+        return cursor.position();
+    }
+
     /// Ends the read.
     @Override
     public void close() {
         ended = true;
-        next = null;
         feed.close();
     }
 }

@@ -27,6 +27,9 @@ final class PartitionVerifier {
     private final List<Replica> replicas = new ArrayList<>();
     private long comparedEntries;
 
+    /// Whether all replicas can compute digests that do not depend on what they have purged.
+    private boolean purgedDigest = true;
+
     /// @param nodes the names of the nodes with a replica
     /// @param call asks the node with a name, or throws [RidgelineException]
     PartitionVerifier(
@@ -107,6 +110,7 @@ final class PartitionVerifier {
             VerifyReplicaResponse found = ask(0);
             if (found != null) {
                 lastIndex = found.getConfirmedIndex();
+                purgedDigest &= found.getKnowsPurgedDigest();
                 history = Integer.toUnsignedLong(found.getHistory());
             }
         }
@@ -151,6 +155,7 @@ final class PartitionVerifier {
                                         .setAfter(cursor)
                                         .setLastIndex(last)
                                         .setDryRun(dryRun)
+                                        .setPurgedDigest(purgedDigest && last > 0)
                                         .build());
             } catch (AccessDeniedException e) {
                 throw e;

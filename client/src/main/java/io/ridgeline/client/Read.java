@@ -3,8 +3,10 @@ package io.ridgeline.client;
 import com.google.protobuf.Message;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.Direction;
+import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
+import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.client.internal.Cursor;
 import io.ridgeline.client.internal.Failure;
@@ -13,9 +15,13 @@ import io.ridgeline.client.internal.Feed;
 import io.ridgeline.client.internal.FeedFactory;
 import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.Slots;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class Read {
     private final FeedFactory feeds;
     private final Source source;
+    private final Filter.Builder filter = Filter.newBuilder();
     private @Nullable Long from;
     private @Nullable Position after;
     private long limit = -1;
@@ -66,6 +73,24 @@ public final class Read {
         return this;
     }
 
+    /// Returns only the events that match a query. With [Source#key], the server uses an index;
+    /// otherwise it scans the source.
+    public Read matching(Query query) {
+        filter.setQuery(query.toMessage());
+        return this;
+    }
+
+    /// Returns only the events that happened at or after a time. Writers choose the times, which
+    /// therefore need not rise, so the server scans the source.
+    ///
+    /// @param time compared to the microsecond
+    public Read since(Instant time) {
+        filter.setCreatedFromMicros(
+                TimeUnit.MICROSECONDS.convert(
+                        Duration.ofSeconds(time.getEpochSecond(), time.getNano())));
+        return this;
+    }
+
     /// Limits the number of events.
     ///
     /// @param count at least 0
@@ -79,10 +104,10 @@ public final class Read {
 
     /// Returns the newest events first, from the end or from [#from].
     ///
-    /// @throws IllegalStateException for [Source#all]
+    /// @throws IllegalStateException for [Source#all] and [Source#key]
     public Read backward() {
-        if (source instanceof Source.Everything) {
-            throw new IllegalStateException("all partitions can only be read forward");
+        if (source instanceof Source.Everything || source instanceof Source.OneKey) {
+            throw new IllegalStateException("a key or all partitions can only be read forward");
         }
         backward = true;
         return this;
@@ -124,7 +149,7 @@ public final class Read {
         } catch (FailureException e) {
             throw RidgelineException.of(e.failure());
         }
-        Cursor cursor = new Cursor(feeds.session(), source, from, begin, backward, true);
+        Cursor cursor = new Cursor(feeds.session(), source, from, begin, backward, !isFiltered());
         // The feed requests the events that the iterator still needs, and the iterator reads the
         // feed.
         EventIterator[] self = new EventIterator[1];
@@ -159,6 +184,17 @@ public final class Read {
                 .onClose(events::close);
     }
 
+    /// {@return the first event; empty if there is none}
+    public Optional<RecordedEvent> first() {
+        try (Stream<RecordedEvent> events = limit(1).stream()) {
+            return events.findFirst();
+        }
+    }
+
+    private boolean isFiltered() {
+        return filter.hasQuery() || filter.hasCreatedFromMicros();
+    }
+
     private Message request(Cursor cursor, long remaining, SortedSet<Integer> partitions) {
         Direction direction = backward ? Direction.BACKWARD : Direction.FORWARD;
         Long next = cursor.next();
@@ -166,6 +202,7 @@ public final class Read {
         if (source instanceof Source.OneStream one) {
             ReadStreamRequest.Builder request =
                     ReadStreamRequest.newBuilder()
+                            .setFilter(filter)
                             .setStream(one.stream())
                             .setPartitionKey(one.partitionKey())
                             .setDirection(direction)
@@ -180,9 +217,26 @@ public final class Read {
                 request.setFromVersion(next);
             }
             return request.build();
+        } else if (source instanceof Source.OneKey one) {
+            ReadQueryRequest.Builder request =
+                    ReadQueryRequest.newBuilder()
+                            .setPartitionKey(one.partitionKey())
+                            .setFilter(filter)
+                            .setConsistency(consistency)
+                            .setVisible(PositionCodec.encode(visible));
+            if (remaining >= 0) {
+                request.setLimit(remaining);
+            }
+            if (!cursor.position().partitions().isEmpty()) {
+                request.setAfter(PositionCodec.encode(cursor.position()));
+            } else if (next != null) {
+                request.setFromSequence(next);
+            }
+            return request.build();
         } else if (source instanceof Source.OnePartition one) {
             ReadPartitionRequest.Builder request =
                     ReadPartitionRequest.newBuilder()
+                            .setFilter(filter)
                             .setPartition(one.partition())
                             .setDirection(direction)
                             .setConsistency(consistency)
@@ -199,6 +253,7 @@ public final class Read {
         }
         ReadAllRequest.Builder request =
                 ReadAllRequest.newBuilder()
+                        .setFilter(filter)
                         .setAfter(PositionCodec.encode(cursor.position()))
                         .setConsistency(consistency)
                         .setVisible(PositionCodec.encode(visible))
@@ -213,6 +268,8 @@ public final class Read {
         Integer partition = null;
         if (source instanceof Source.OneStream one) {
             partition = feeds.nodes().map().partitionOf(Slots.slotOf(one));
+        } else if (source instanceof Source.OneKey one) {
+            partition = feeds.nodes().map().partitionOf(Slots.slotOf(one.partitionKey()));
         } else if (source instanceof Source.OnePartition one) {
             partition = one.partition();
         }

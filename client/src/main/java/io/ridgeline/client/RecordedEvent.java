@@ -1,5 +1,6 @@
 package io.ridgeline.client;
 
+import static io.ridgeline.api.v1.RecordedEvent.AFTER_GAP_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.CONTENT_TYPE_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.CREATED_MICROS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.DATA_FIELD_NUMBER;
@@ -55,6 +56,7 @@ public final class RecordedEvent {
     private int schemaId;
     private int history;
     private boolean tagged;
+    private boolean afterGap;
 
     RecordedEvent(byte[] message, int offset, int length) {
         this.message = message;
@@ -94,6 +96,7 @@ public final class RecordedEvent {
                 case CREATED_MICROS_FIELD_NUMBER -> createdMicros = reader.number();
                 case SCHEMA_ID_FIELD_NUMBER -> schemaId = (int) reader.number();
                 case PARTITION_KEY_FIELD_NUMBER -> partitionKey = range(reader);
+                case AFTER_GAP_FIELD_NUMBER -> afterGap = reader.number() != 0;
                 case HISTORY_FIELD_NUMBER -> history = (int) reader.number();
                 default -> reader.skip();
             }
@@ -123,6 +126,9 @@ public final class RecordedEvent {
     /// @return false if the reader has seen it before
     boolean advance(Cursor cursor) {
         index();
+        if (afterGap) {
+            cursor.expectGap();
+        }
         return cursor.accept(partition, history, sequence, version);
     }
 
@@ -145,7 +151,7 @@ public final class RecordedEvent {
         return index().text(stream);
     }
 
-    /// {@return the version in the stream, from 0 without gaps}
+    /// {@return the version in the stream, from 0} Only trims leave gaps.
     public long version() {
         return index().version;
     }
@@ -155,7 +161,7 @@ public final class RecordedEvent {
         return index().partition;
     }
 
-    /// {@return the sequence in the partition, from 0 without gaps}
+    /// {@return the sequence in the partition, from 0} Only trims leave gaps.
     public long sequence() {
         return index().sequence;
     }

@@ -35,6 +35,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -203,6 +204,39 @@ public final class RidgelineClient implements AutoCloseable {
         return new SubscriptionBuilder(feeds, source);
     }
 
+    /// {@return the queries on the events of a partition key}
+    public PartitionKey key(String partitionKey) {
+        return new PartitionKey(this, partitionKey);
+    }
+
+    /// Starts to build a request that deletes the oldest events of a stream.
+    public Trim trim(String stream) {
+        return new Trim(this, stream);
+    }
+
+    /// {@return the versions of a stream, after all appends and trims that were acknowledged
+    /// before}
+    ///
+    /// @param partitionKey the key that it was written with; empty for the stream
+    public StreamRange range(String stream, String partitionKey) {
+        return new Bounds(this, feeds).range(Source.stream(stream, partitionKey));
+    }
+
+    /// {@return the end of each partition of a source, after all appends that were acknowledged
+    /// before}
+    public Position end(Source source) {
+        return new Bounds(this, feeds).end(source);
+    }
+
+    /// Finds the position from which to replay the events since a time. See [Read#since] for its
+    /// cost.
+    ///
+    /// @return in each partition of the source, the position just before its first event at or
+    ///   after the time, or else its end
+    public Position positionAt(Source source, Instant time) {
+        return new Bounds(this, feeds).positionAt(source, time);
+    }
+
     /// Finds an event by its id in all partitions.
     ///
     /// @param id its id
@@ -240,7 +274,7 @@ public final class RidgelineClient implements AutoCloseable {
     /// Lists streams, page by page. Needs the role `operator` or `admin`.
     ///
     /// The pages contain each stream once; one that is created meanwhile may be missing. All pages
-    /// together read all logs, whatever the prefix, so this suits tools rather than applications.
+    /// together read all logs, even with a prefix, so this suits tools rather than applications.
     ///
     /// @param prefix the beginning of their names; empty for all
     /// @param pageToken [StreamPage#nextPageToken] of the previous page; empty for the first one

@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutionException;
 ///
 /// | subclass | what to do |
 /// | --- | --- |
-/// | [VersionConflictException], [EventIdConflictException] | read the stream again, and decide again |
+/// | [VersionConflictException], [QueryConflictException], [EventIdConflictException] | read again, and decide again |
 /// | [InvalidRequestException], [NotFoundException] | correct the request |
 /// | [AccessDeniedException] | check the token, or ask the operator for the right |
 /// | [RefusedException] | try later: nothing happened |
@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 /// | [ServerFaultException] | tell the operator |
 public abstract sealed class RidgelineException extends RuntimeException
         permits VersionConflictException,
+                QueryConflictException,
                 EventIdConflictException,
                 InvalidRequestException,
                 NotFoundException,
@@ -38,6 +39,11 @@ public abstract sealed class RidgelineException extends RuntimeException
     static RidgelineException of(Failure failure) {
         return switch (failure.code()) {
             case VERSION_CONFLICT -> new VersionConflictException(failure);
+            case QUERY_CONFLICT -> new QueryConflictException(failure);
+            case CONDITION_TOO_WIDE, POSITION_INVALID ->
+                    failure.outcome() == Outcome.UNKNOWN
+                            ? new IndeterminateException(failure)
+                            : new InvalidRequestException(failure);
             case EVENT_ID_CONFLICT -> new EventIdConflictException(failure);
             case INVALID_REQUEST, TOO_LARGE, HISTORY_MISMATCH ->
                     new InvalidRequestException(failure);
@@ -60,6 +66,7 @@ public abstract sealed class RidgelineException extends RuntimeException
                     UNKNOWN_METHOD,
                     COMMAND_REFUSED,
                     WOULD_LOSE_REDUNDANCY,
+                    UPGRADE_REQUIRED,
                     UNAVAILABLE,
                     CANCELLED ->
                     failure.outcome() == Outcome.UNKNOWN

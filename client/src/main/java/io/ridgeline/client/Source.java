@@ -19,6 +19,12 @@ public sealed interface Source {
         return new OneStream(stream, partitionKey.equals(stream) ? "" : partitionKey);
     }
 
+    /// {@return the events of all streams of a partition key, in the order of their sequences} A
+    /// [Query] on them is looked up in an index.
+    static Source key(String partitionKey) {
+        return new OneKey(partitionKey);
+    }
+
     /// {@return the events of a partition, in the order of their sequences}
     ///
     /// @param partition its number
@@ -39,6 +45,16 @@ public sealed interface Source {
         /// @throws IllegalArgumentException if a name is not Unicode
         public OneStream {
             Utf8.checked(stream);
+            Utf8.checked(partitionKey);
+        }
+    }
+
+    /// A partition key.
+    ///
+    /// @param partitionKey the key
+    record OneKey(String partitionKey) implements Source {
+        /// @throws IllegalArgumentException if the key is not Unicode
+        public OneKey {
             Utf8.checked(partitionKey);
         }
     }

@@ -71,6 +71,9 @@ public final class Subscription implements AutoCloseable {
             return true;
         }
         SubscribeFrame frame = SubscribeFrame.parseFrom(ByteString.copyFrom(bytes));
+        if (frame.getCheckpoint().getAfterGap() || frame.getCaughtUp().getAfterGap()) {
+            cursor.expectGap();
+        }
         return switch (frame.getFrameCase()) {
             case CHECKPOINT -> {
                 cursor.accept(PositionCodec.decode(frame.getCheckpoint().getPosition()));

@@ -114,6 +114,12 @@ public final class SubscriptionBuilder {
         return this;
     }
 
+    /// Delivers only events that match a query. With [Source#key], the server uses an index.
+    public SubscriptionBuilder matching(Query query) {
+        filter.setQuery(query.toMessage());
+        return this;
+    }
+
     /// Sets the maximum number of events between two checkpoints, including those that do not
     /// match.
     ///
@@ -178,6 +184,7 @@ public final class SubscriptionBuilder {
     private long endOfStream() {
         try (EventIterator last =
                 new Read(feeds, source).backward().limit(1).linearizable().iterator()) {
+            // If all events are trimmed, the first one after version 0 is new as well.
             return last.hasNext() ? last.next().version() + 1 : 0;
         }
     }
@@ -203,6 +210,16 @@ public final class SubscriptionBuilder {
                     seen.partitions().isEmpty()
                             ? stream.setFromVersion(next == null ? 0 : next)
                             : stream.setAfter(PositionCodec.encode(seen)));
+        } else if (source instanceof Source.OneKey one) {
+            SubscribeRequest.KeySource.Builder key =
+                    request.getKeyBuilder().setPartitionKey(one.partitionKey());
+            if (!seen.partitions().isEmpty()) {
+                key.setAfter(PositionCodec.encode(seen));
+            } else if (cursor.isAnchored()) {
+                key.setFromSequence(next == null ? 0 : next);
+            } else {
+                key.setEnd(end);
+            }
         } else if (source instanceof Source.OnePartition one) {
             PartitionSource.Builder partition =
                     PartitionSource.newBuilder().setPartition(one.partition());

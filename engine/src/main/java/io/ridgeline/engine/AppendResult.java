@@ -87,6 +87,48 @@ public sealed interface AppendResult {
         }
     }
 
+    /// A [QueryCondition] did not hold. Names the first confirmed event that matches.
+    record QueryConflict(
+            PartitionId partition,
+            int history,
+            long sequence,
+            UUID id,
+            String stream,
+            long version,
+            String type)
+            implements AppendResult {
+        @Override
+        public Certainty certainty() {
+            return Certainty.DECIDED;
+        }
+    }
+
+    /// A [QueryCondition] would have to examine too many events.
+    ///
+    /// @param searchedSequence the sequence up to which there is no match
+    record ConditionTooWide(PartitionId partition, long searchedSequence) implements AppendResult {
+        @Override
+        public Certainty certainty() {
+            return Certainty.NOTHING_HAPPENED;
+        }
+    }
+
+    /// The position of a [QueryCondition] is not in this partition and its history.
+    record PositionInvalid(PartitionId partition) implements AppendResult {
+        @Override
+        public Certainty certainty() {
+            return Certainty.NOTHING_HAPPENED;
+        }
+    }
+
+    /// The request needs a version that the log or another node does not have yet.
+    record UpgradeRequired(PartitionId partition, int version) implements AppendResult {
+        @Override
+        public Certainty certainty() {
+            return Certainty.NOTHING_HAPPENED;
+        }
+    }
+
     /// An event id is taken.
     record EventIdConflict(PartitionId partition, UUID id, Reason reason) implements AppendResult {
         /// The kind of conflict.

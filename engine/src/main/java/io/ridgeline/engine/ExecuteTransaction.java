@@ -22,7 +22,7 @@ public final class ExecuteTransaction {
 
     /// @param transaction made by [Transaction#of] on the caller's thread. The engine assigns its
     ///   sequences and versions, so it must not be used for another request
-    /// @param conditions on streams of the partition; usually one per stream
+    /// @param conditions on the streams or events of its partition key
     /// @param deadlineNanos on the shard's clock
     /// @param hops the number of nodes that have forwarded the request
     /// @param tried the nodes that have had the request, without this one
@@ -71,6 +71,19 @@ public final class ExecuteTransaction {
     /// {@return the nodes that have had the request}
     public List<NodeId> tried() {
         return tried;
+    }
+
+    /// {@return the protocol version that a node needs to understand the request}
+    public int neededVersion() {
+        if (transaction.isTrim()) {
+            return Protocol.TRIMS;
+        }
+        for (AppendCondition condition : conditions) {
+            if (condition instanceof QueryCondition) {
+                return Protocol.QUERY_CONDITIONS;
+            }
+        }
+        return Protocol.VERSIONS.min();
     }
 
     /// Answers the request.

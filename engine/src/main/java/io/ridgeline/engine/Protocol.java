@@ -17,9 +17,15 @@ public final class Protocol {
     /// The first log version whose configuration can contain an [Origin].
     public static final int RESTORES = 2;
 
+    /// The first version in which a node accepts a forwarded [QueryCondition].
+    public static final int QUERY_CONDITIONS = 3;
+
+    /// The first log version that can contain trims and purged events.
+    public static final int TRIMS = 3;
+
     /// The supported versions. A release that raises the highest one keeps the one before, so that
     /// nodes can be upgraded one after the other.
-    public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 2);
+    public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 3);
 
     private Protocol() {}
 }

@@ -56,6 +56,8 @@ import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.api.v1.TransferPartitionRequest;
 import io.ridgeline.client.AccessDeniedException;
+import io.ridgeline.client.Position;
+import io.ridgeline.client.Query;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
@@ -663,5 +665,39 @@ class AccessIT {
                 .containsExactly("FinishUpgrade");
         assertThat(GrpcError.by(() -> admin(reader).listAuditRecords(own)).code())
                 .isEqualTo("PERMISSION_DENIED");
+    }
+
+    @Test
+    void trimsNeedTheirOwnRoleAndQueriesTheirPartitionKey() {
+        String writes = addUser("scribe", "--role", "writer");
+        String trims = addUser("gardener", "--role", "trimmer", "--streams", "hedge");
+        knownChannel(trims);
+        try (RidgelineClient writer = client().token(writes).build();
+                RidgelineClient trimmer = client().token(trims).build()) {
+            writer.append("lawn").partitionKey("hedge").event("Grown", "0").stream("hedge")
+                    .event("Grown", "1")
+                    .event("Grown", "2")
+                    .send();
+            assertThatThrownBy(writer.trim("hedge").upTo(0)::send)
+                    .isInstanceOf(AccessDeniedException.class)
+                    .hasMessageContaining("trimmer");
+            assertThatThrownBy(trimmer.trim("lawn").partitionKey("hedge").upTo(0)::send)
+                    .isInstanceOf(AccessDeniedException.class);
+            assertThatThrownBy(() -> trimmer.range("lawn", "hedge"))
+                    .isInstanceOf(AccessDeniedException.class);
+            assertThatThrownBy(
+                            trimmer.append("hedge")
+                                            .partitionKey("bank")
+                                            .event("Guessed", "{}")
+                                            .expectNone(Query.all(), Position.START)
+                                    ::send)
+                    .isInstanceOf(AccessDeniedException.class);
+            assertThat(trimmer.read(Source.all()).stream().map(event -> event.dataText()))
+                    .containsExactly("1", "2");
+            trimmer.trim("hedge").upTo(0).send();
+            assertThat(trimmer.key("hedge").read(Query.all()).events())
+                    .extracting(event -> event.dataText())
+                    .containsExactly("2");
+        }
     }
 }

@@ -281,7 +281,7 @@ class SubscriptionIT {
                                 : sequenceAfter(request.getAll().getAfter(), partition);
                 yield wanted.and(event -> event.getSequence() >= first);
             }
-            case SOURCE_NOT_SET -> throw new AssertionError("a request without a source");
+            case KEY, SOURCE_NOT_SET -> throw new AssertionError("a request without a source");
         };
     }
 

@@ -18,7 +18,8 @@ final class UserCommand {
             """
             usage: ridgeline user add NAME [options]   add a user, and print its token
 
-              --role R,…       reader, writer (also reads), operator or admin; without a role,
+              --role R,…       reader, writer (also reads), trimmer (also writes, and deletes
+                               events), operator or admin; without a role,
                                the user sees only the status and the metrics of nodes
               --streams P,…    limits the user to streams that begin with one of these prefixes
               --config FILE    configuration file (conf/ridgeline.properties), which can name the

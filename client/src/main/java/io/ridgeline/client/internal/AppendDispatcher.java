@@ -399,6 +399,7 @@ public final class AppendDispatcher {
         }
         pending.settled = true;
         budget.release(1, pending.sizeBytes());
+        session.noteConflict(failure);
         pending.onFailed(pending.maybeDone ? afterUnknown(pending, failure) : failure);
     }
 
@@ -412,7 +413,7 @@ public final class AppendDispatcher {
                             pending.isLastingConflict(
                                     failure.details().getOrDefault("stream", ""),
                                     failure.number("current_version", -1));
-                    case EVENT_ID_CONFLICT -> true;
+                    case EVENT_ID_CONFLICT, QUERY_CONFLICT -> true;
                     default -> false;
                 };
         return lasting ? failure : failure.with(Outcome.UNKNOWN);

@@ -1,5 +1,6 @@
 package io.ridgeline.client.internal;
 
+import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Source;
@@ -37,6 +38,9 @@ public final class Cursor {
     /// Whether a checkpoint has arrived.
     private boolean checkpointed;
 
+    /// Whether the server has announced that it omits events before the next one.
+    private boolean isGapExpected;
+
     /// All partitions, if several calls share them; else empty.
     private Set<Integer> expected = Set.of();
 
@@ -70,7 +74,7 @@ public final class Cursor {
         this.source = source;
         this.next = next;
         this.backward = backward;
-        this.complete = complete;
+        this.complete = complete && !(source instanceof Source.OneKey);
         this.placed = after != null;
         if (after != null) {
             accept(after);
@@ -104,6 +108,11 @@ public final class Cursor {
         return places.isEmpty()
                 ? Position.START
                 : new Position(cluster == null ? client.cluster().id() : cluster, places);
+    }
+
+    /// Allows a gap before the next event.
+    public void expectGap() {
+        isGapExpected = true;
     }
 
     /// Moves to an event.
@@ -146,6 +155,7 @@ public final class Cursor {
             tail.sequence = sequence;
         }
         last = tail;
+        isGapExpected = false;
         SessionPosition.Mark mark = tail.mark;
         if (mark == null || mark.history != tail.history) {
             tail.mark = client.note(partition, tail.history, tail.sequence);
@@ -156,7 +166,7 @@ public final class Cursor {
     }
 
     private void check(long found, long expected) {
-        if (complete && found != expected) {
+        if (complete && !isGapExpected && found != expected) {
             throw new MalformedProtoException(
                     "events are missing: expected "
                             + expected
@@ -181,6 +191,14 @@ public final class Cursor {
         }
         checkpoint.partitions().forEach(this::accept);
         checkpointed = true;
+    }
+
+    /// Moves to the end of the range that a read of a key has searched, and forgets other
+    /// partitions.
+    public void acceptSearched(PartitionPosition end) {
+        seen.clear();
+        last = null;
+        accept(end.getPartition(), new Position.Place(end.getHistory(), end.getSequence()));
     }
 
     private void accept(int partition, Position.Place place) {

@@ -66,15 +66,20 @@ public record FeedFactory(
     }
 
     private Feed openSource(Cursor cursor, Feed.Request request, boolean endless) {
-        Source source = cursor.source;
+        return cursor.source instanceof Source.Everything
+                ? new AllPartitionsFeed(this, cursor, request, endless)
+                : fromSingleNode(selector(cursor.source), request, endless);
+    }
+
+    /// {@return a selector for the nodes that hold a source within one partition}
+    public NodeSelector selector(Source source) {
         if (source instanceof Source.OneStream one) {
-            return fromSingleNode(
-                    NodeSelector.ofSlot(nodes, refresher, Slots.slotOf(one)), request, endless);
-        } else if (source instanceof Source.OnePartition one) {
-            return fromSingleNode(
-                    NodeSelector.ofPartition(nodes, refresher, one.partition()), request, endless);
+            return NodeSelector.ofSlot(nodes, refresher, Slots.slotOf(one));
+        } else if (source instanceof Source.OneKey one) {
+            return NodeSelector.ofSlot(nodes, refresher, Slots.slotOf(one.partitionKey()));
         }
-        return new AllPartitionsFeed(this, cursor, request, endless);
+        return NodeSelector.ofPartition(
+                nodes, refresher, ((Source.OnePartition) source).partition());
     }
 
     Feed fromSingleNode(NodeSelector selector, Feed.Request request, boolean endless) {

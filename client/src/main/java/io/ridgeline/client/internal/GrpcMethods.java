@@ -6,6 +6,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
+import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
 import java.util.List;
@@ -29,6 +30,8 @@ final class GrpcMethods {
             return feed(EventStoreGrpc.getReadStreamMethod(), request);
         } else if (request instanceof ReadPartitionRequest) {
             return feed(EventStoreGrpc.getReadPartitionMethod(), request);
+        } else if (request instanceof ReadQueryRequest) {
+            return feed(EventStoreGrpc.getReadQueryMethod(), request);
         } else if (request instanceof ReadAllRequest) {
             return feed(EventStoreGrpc.getReadAllMethod(), request);
         } else if (request instanceof SubscribeRequest) {

@@ -32,16 +32,21 @@ public final class PositionCodec {
         return new UUID(bytes.getLong(), bytes.getLong());
     }
 
+    /// {@return the 16 bytes of an id}
+    public static ByteString encode(UUID id) {
+        ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES);
+        return ByteString.copyFrom(
+                bytes.putLong(id.getMostSignificantBits())
+                        .putLong(id.getLeastSignificantBits())
+                        .flip());
+    }
+
     /// {@return the message for a position}
     public static io.ridgeline.api.v1.Position encode(Position position) {
         io.ridgeline.api.v1.Position.Builder message = io.ridgeline.api.v1.Position.newBuilder();
         UUID cluster = position.cluster();
         if (cluster != null) {
-            ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES);
-            bytes.putLong(cluster.getMostSignificantBits())
-                    .putLong(cluster.getLeastSignificantBits())
-                    .flip();
-            message.setClusterId(ByteString.copyFrom(bytes));
+            message.setClusterId(encode(cluster));
         }
         position.partitions()
                 .forEach((partition, place) ->

@@ -5,6 +5,7 @@ import static io.ridgeline.api.v1.PartitionPosition.HISTORY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.PartitionPosition.PARTITION_FIELD_NUMBER;
 import static io.ridgeline.api.v1.PartitionPosition.SEQUENCE_FIELD_NUMBER;
 
+import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Position;
@@ -65,6 +66,19 @@ public final class SessionPosition {
             mark.note(sequence);
         }
         return mark;
+    }
+
+    /// Notes a position that a server has confirmed.
+    public void note(PartitionPosition position) {
+        note(position.getPartition(), position.getHistory(), position.getSequence());
+    }
+
+    /// Notes the event that a query condition has met, so that the next read includes it.
+    void noteConflict(Failure failure) {
+        Integer partition = failure.code() == ErrorCode.QUERY_CONFLICT ? failure.partition() : null;
+        if (partition != null) {
+            note(partition, (int) failure.number("history", 0), failure.number("sequence", -1));
+        }
     }
 
     /// Notes the last event of an `AppendResponse`, without decoding the rest.

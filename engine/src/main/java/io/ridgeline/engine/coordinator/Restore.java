@@ -9,6 +9,7 @@ import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.IdCheck;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogPosition;
@@ -137,6 +138,9 @@ public final class Restore {
         } else if (transaction.lengthBytes() > context.limits().transactionBytesMax()) {
             return "its transaction has %d bytes; raise ridgeline.limits.transaction-bytes, and repeat the restore"
                     .formatted(transaction.lengthBytes());
+        } else if (log.memberships().confirmed().logVersion() < Protocol.TRIMS
+                && showsTrim(transaction)) {
+            return "the log version does not allow trims; finish the upgrade, and repeat the restore";
         } else if (context.clientBytesFree() < transaction.lengthBytes() + Entry.HEADER_BYTES) {
             return "the disk is full; free some space, and repeat the restore";
         } else if (!(ids.check(transaction, log.history()) instanceof IdCheck.Outcome.New)) {
@@ -150,6 +154,16 @@ public final class Restore {
             }
         }
         return "";
+    }
+
+    private static boolean showsTrim(Transaction transaction) {
+        Events event = transaction.events();
+        while (event.next()) {
+            if (event.isPurged()) {
+                return true;
+            }
+        }
+        return transaction.isTrim();
     }
 
     private void onStorageFailure(AdminCommand command, StorageException failure) {

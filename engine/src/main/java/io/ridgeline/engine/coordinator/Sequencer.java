@@ -1,18 +1,19 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.AppendCondition;
 import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.Expectation;
 import io.ridgeline.engine.Limits;
-import io.ridgeline.engine.StreamCondition;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.IdCheck;
+import io.ridgeline.engine.log.Memberships;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.query.TrimmedEvents;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.LogPosition;
@@ -30,6 +31,7 @@ public final class Sequencer {
     private final long epoch;
     private final Limits limits;
     private final IdCheck ids;
+    private final ConditionCheck conditions;
     private final WriteQueue queue;
     private final DeferredReplies deferredReplies;
     private final Rounds rounds;
@@ -51,6 +53,7 @@ public final class Sequencer {
         this.epoch = log.promised();
         this.limits = context.limits();
         this.ids = new IdCheck(context.partition(), log.storage());
+        this.conditions = new ConditionCheck(log, context);
         this.queue = queue;
         this.deferredReplies = deferredReplies;
         this.rounds = rounds;
@@ -74,6 +77,7 @@ public final class Sequencer {
             return;
         }
         if (decideByIds(request, transaction)
+                || (transaction.isTrim() && refuseByLogVersion(request))
                 || decideByConditions(request)
                 || refuseByLimits(request, transaction, available)) {
             return;
@@ -109,22 +113,39 @@ public final class Sequencer {
 
     /// {@return whether a condition does not hold}
     private boolean decideByConditions(ExecuteTransaction request) {
-        List<AppendCondition> conditions = request.conditions();
-        for (int i = 0; i < conditions.size(); i++) {
-            switch (conditions.get(i)) {
-                case StreamCondition(StreamKey stream, Expectation expect) -> {
-                    long last = log.storage().lastVersion(stream);
-                    if (!expect.holdsFor(last)) {
-                        conflict(
-                                request,
-                                new AppendResult.VersionConflict(
-                                        context.partition(), stream, expect, last));
-                        return true;
-                    }
-                }
-            }
+        AppendResult result = conditions.check(request);
+        if (result instanceof AppendResult.Overloaded) {
+            request.answer(result);
+        } else if (result != null) {
+            conflict(request, result);
         }
-        return false;
+        return result != null;
+    }
+
+    /// Refuses a trim unless the configuration that allows it is confirmed (V2).
+    private boolean refuseByLogVersion(ExecuteTransaction request) {
+        Memberships memberships = log.memberships();
+        if (!memberships.isEmpty() && memberships.confirmed().logVersion() >= Protocol.TRIMS) {
+            return false;
+        }
+        boolean isOld =
+                !memberships.isEmpty() && memberships.latest().logVersion() < Protocol.TRIMS;
+        request.answer(
+                isOld
+                        ? new AppendResult.UpgradeRequired(context.partition(), Protocol.TRIMS)
+                        : new AppendResult.Stopped(
+                                context.partition(), "its log version is not confirmed yet"));
+        return true;
+    }
+
+    /// {@return the first version that remains after a trim} It is never beyond the end of the
+    /// stream (X1), and never falls (X2).
+    private long firstVersionAfter(Trim trim) {
+        StreamKey stream = trim.stream();
+        long deletable = log.storage().lastVersion(stream) - trim.keepLast();
+        long requested = Math.min(trim.lastVersion(), deletable) + 1;
+        TrimmedEvents before = TrimmedEvents.of(stream, log.storage().reader(), log.lastIndex());
+        return Math.max(requested, before.firstVersion(stream));
     }
 
     /// Answers with a conflict, which is a linearizable read: the events that it refers to must be
@@ -168,6 +189,9 @@ public final class Sequencer {
             versions[i] = log.storage().lastVersion(streams.get(i)) + 1;
         }
         transaction.assign(log.nextSequence(), versions);
+        if (transaction.isTrim()) {
+            Trim.assign(transaction, firstVersionAfter(Trim.of(transaction)));
+        }
         LogPosition position = new LogPosition(log.lastIndex() + 1, epoch);
         Entry entry = Entry.of(context.partition(), position, transaction);
         try {

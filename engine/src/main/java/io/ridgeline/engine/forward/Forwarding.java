@@ -6,6 +6,7 @@ import io.ridgeline.engine.ByteBudget;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.ExecuteTransaction;
 import io.ridgeline.engine.Ports;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.ReadIndexRequest;
 import io.ridgeline.engine.ReadIndexResult;
 import io.ridgeline.engine.ShardSettings;
@@ -18,6 +19,7 @@ import io.ridgeline.engine.peer.PeerSet;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.transport.Lane;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -109,6 +111,9 @@ public final class Forwarding {
             refuse(request, to);
             return;
         }
+        if (refuseByVersion(request, to)) {
+            return;
+        }
         ports.record(new EngineEvent.Forwarded(request.partition(), to, request.hops()));
         long id = addSent(new SentAppend(request, to));
         List<NodeId> tried = new ArrayList<>(request.tried());
@@ -125,6 +130,23 @@ public final class Forwarding {
                         request.conditions(),
                         request.transaction(),
                         receiver.startedAt()));
+    }
+
+    /// An older node would drop the frame with a query, or store a trim as an ordinary event.
+    private boolean refuseByVersion(ExecuteTransaction request, NodeId to) {
+        int needed = request.neededVersion();
+        if (needed == Protocol.VERSIONS.min()) {
+            return false;
+        }
+        ProtocolVersions spoken = peers.versionsOf(to);
+        if (spoken == null) {
+            refuse(request, to);
+        } else if (spoken.max() < needed) {
+            request.answer(new AppendResult.UpgradeRequired(request.partition(), needed));
+        } else {
+            return false;
+        }
+        return true;
     }
 
     /// Asks the coordinator up to where a read must see.

@@ -8,6 +8,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.PartitionLog;
 import java.util.HashSet;
@@ -93,7 +94,12 @@ public final class IdCheck {
     }
 
     private boolean isWhole(EventLocation location, Transaction transaction) {
-        return location.place() == 0 && location.entry().transaction().sameContent(transaction);
+        Transaction stored = location.entry().transaction();
+        if (stored.isTrim() && transaction.isTrim()) {
+            // Only the stored one has a result.
+            return Trim.of(stored).equals(Trim.of(transaction));
+        }
+        return location.place() == 0 && stored.sameContent(transaction);
     }
 
     /// Compares a transaction with the events that have its ids.

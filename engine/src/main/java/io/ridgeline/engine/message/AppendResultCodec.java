@@ -2,17 +2,21 @@ package io.ridgeline.engine.message;
 
 import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.AppendResult.Appended;
+import io.ridgeline.engine.AppendResult.ConditionTooWide;
 import io.ridgeline.engine.AppendResult.Discarded;
 import io.ridgeline.engine.AppendResult.EventIdConflict;
 import io.ridgeline.engine.AppendResult.Indeterminate;
 import io.ridgeline.engine.AppendResult.NotCoordinator;
 import io.ridgeline.engine.AppendResult.Overloaded;
+import io.ridgeline.engine.AppendResult.PositionInvalid;
+import io.ridgeline.engine.AppendResult.QueryConflict;
 import io.ridgeline.engine.AppendResult.QuorumUnavailable;
 import io.ridgeline.engine.AppendResult.Stopped;
 import io.ridgeline.engine.AppendResult.Stopping;
 import io.ridgeline.engine.AppendResult.StorageFull;
 import io.ridgeline.engine.AppendResult.TooLarge;
 import io.ridgeline.engine.AppendResult.UnknownPartition;
+import io.ridgeline.engine.AppendResult.UpgradeRequired;
 import io.ridgeline.engine.AppendResult.VersionConflict;
 import io.ridgeline.engine.StreamVersions;
 import io.ridgeline.spi.PartitionId;
@@ -105,6 +109,24 @@ final class AppendResultCodec {
                         out.u8(CAUSES.indexOf(indeterminate.cause()));
                         yield 13;
                     }
+                    case QueryConflict conflict -> {
+                        out.varint(conflict.history());
+                        out.varint(conflict.sequence());
+                        out.uuid(conflict.id());
+                        out.string(conflict.stream());
+                        out.varint(conflict.version());
+                        out.string(conflict.type());
+                        yield 14;
+                    }
+                    case ConditionTooWide tooWide -> {
+                        out.zigzag(tooWide.searchedSequence());
+                        yield 15;
+                    }
+                    case PositionInvalid _ -> 16;
+                    case UpgradeRequired required -> {
+                        out.varint(required.version());
+                        yield 17;
+                    }
                 };
         out.u8At(start, kind);
     }
@@ -147,6 +169,18 @@ final class AppendResultCodec {
             case 11 -> new Stopped(partition, in.string());
             case 12 -> new Discarded(partition);
             case 13 -> new Indeterminate(partition, of(CAUSES, in.u8()));
+            case 14 ->
+                    new QueryConflict(
+                            partition,
+                            in.small(),
+                            in.size(),
+                            in.uuid(),
+                            in.string(),
+                            in.size(),
+                            in.string());
+            case 15 -> new ConditionTooWide(partition, in.zigzag());
+            case 16 -> new PositionInvalid(partition);
+            case 17 -> new UpgradeRequired(partition, in.small());
             default -> throw new MalformedDataException("result of kind " + kind);
         };
     }

@@ -2,6 +2,8 @@ package io.ridgeline.engine.message;
 
 import io.ridgeline.engine.AppendCondition;
 import io.ridgeline.engine.Expectation;
+import io.ridgeline.engine.PartitionPosition;
+import io.ridgeline.engine.QueryCondition;
 import io.ridgeline.engine.StreamCondition;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.ExecuteAnswer;
@@ -17,7 +19,9 @@ import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.codec.MalformedDataException;
+import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.event.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,8 +43,9 @@ final class NodeMessageCodec {
     private static final int EXISTS = 2;
     private static final int EXACT = 3;
 
-    /// The only kind of condition yet; an unknown one is refused, never ignored.
+    // An unknown kind of condition is refused, never ignored.
     private static final int STREAM_CONDITION = 1;
+    private static final int QUERY_CONDITION = 2;
 
     private NodeMessageCodec() {}
 
@@ -217,15 +222,60 @@ final class NodeMessageCodec {
                 stream(stream, out);
                 expectation(expect, out);
             }
+            case QueryCondition(Query query, PartitionPosition after) -> {
+                out.u8(QUERY_CONDITION);
+                query(query, out);
+                out.u8(after == null ? 0 : 1);
+                if (after != null) {
+                    out.u32(after.partition().value());
+                    out.u32(after.history());
+                    out.zigzag(after.sequence());
+                }
+            }
         }
     }
 
     private static AppendCondition condition(ByteReader in) {
         int kind = in.u8();
-        if (kind != STREAM_CONDITION) {
-            throw new MalformedDataException("append condition of kind " + kind);
+        return switch (kind) {
+            case STREAM_CONDITION -> new StreamCondition(stream(in), expectation(in));
+            case QUERY_CONDITION ->
+                    new QueryCondition(
+                            query(in),
+                            in.flag()
+                                    ? new PartitionPosition(
+                                            new PartitionId(in.u32()), in.u32(), in.zigzag())
+                                    : null);
+            default -> throw new MalformedDataException("append condition of kind " + kind);
+        };
+    }
+
+    private static void query(Query query, ByteWriter out) {
+        out.varint(query.items().size());
+        for (Query.Item item : query.items()) {
+            out.strings(item.types());
+            out.varint(item.tags().size());
+            for (Tag tag : item.tags()) {
+                out.string(tag.key());
+                out.string(tag.value());
+            }
         }
-        return new StreamCondition(stream(in), expectation(in));
+    }
+
+    private static Query query(ByteReader in) {
+        List<Query.Item> items = new ArrayList<>();
+        for (int left = in.count(2); left > 0; left--) {
+            List<String> types = in.strings();
+            List<Tag> tags = new ArrayList<>();
+            for (int tagsLeft = in.count(2); tagsLeft > 0; tagsLeft--) {
+                tags.add(new Tag(in.string(), in.string()));
+            }
+            items.add(new Query.Item(types, tags));
+        }
+        if (items.isEmpty()) {
+            throw new MalformedDataException("query without items");
+        }
+        return new Query(items);
     }
 
     static void stream(StreamKey stream, ByteWriter out) {

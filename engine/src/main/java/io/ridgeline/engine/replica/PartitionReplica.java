@@ -1,6 +1,7 @@
 package io.ridgeline.engine.replica;
 
 import io.ridgeline.engine.AdminCommand;
+import io.ridgeline.engine.AppendCondition;
 import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.CommandResult;
@@ -10,6 +11,7 @@ import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.Placement;
+import io.ridgeline.engine.QueryCondition;
 import io.ridgeline.engine.ReadIndexRequest;
 import io.ridgeline.engine.ReadIndexRequest.Level;
 import io.ridgeline.engine.ReadIndexResult;
@@ -446,6 +448,11 @@ public final class PartitionReplica {
     public void prefetch(ExecuteTransaction request) {
         if (host.self().equals(coordinator())) {
             log.storage().prefetch(request.transaction());
+            for (AppendCondition condition : request.conditions()) {
+                if (condition instanceof QueryCondition query) {
+                    log.storage().prefetch(query.search(request.transaction().partitionKey()));
+                }
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.access;
 
 import io.grpc.Context;
 import io.ridgeline.engine.AppendCondition;
+import io.ridgeline.engine.QueryCondition;
 import io.ridgeline.engine.StreamCondition;
 import io.ridgeline.runtime.refusal.AccessRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -9,6 +10,7 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -95,22 +97,28 @@ public final class CallAccess {
 
     private void requireAllStreams(Permission permission, String method) {
         if (!user.has(permission) || !user.streamPrefixes().isEmpty()) {
-            Refusal refusal =
-                    AccessRefusals.missingRole(user.name(), method, Role.ADMIN.toString());
-            onDenied.accept("user " + user.name(), refusal.message());
-            throw new RefusedException(refusal);
+            throw new RefusedException(
+                    deny(AccessRefusals.missingRole(user.name(), method, Role.ADMIN.toString())));
         }
     }
 
     /// Checks the streams that a transaction writes to, and those of its conditions, whose results
-    /// reveal their versions.
+    /// reveal their versions. A query reveals events of any stream, so it needs access to the
+    /// partition key.
     ///
     /// @return the refusal; null if the transaction is allowed
     public @Nullable Refusal check(Transaction transaction, List<AppendCondition> conditions) {
+        boolean isTrim = transaction.isTrim();
+        if (isTrim && !user.has(Permission.TRIM)) {
+            return deny(
+                    AccessRefusals.missingRole(
+                            user.name(), "Append with a trim", Role.TRIMMER + " or " + Role.ADMIN));
+        }
         if (user.streamPrefixes().isEmpty()) {
             return null;
         }
-        for (StreamKey stream : transaction.streams()) {
+        for (StreamKey stream :
+                isTrim ? List.of(Trim.of(transaction).stream()) : transaction.streams()) {
             if (!user.mayAccess(stream.stream())) {
                 return refuse(stream.stream());
             }
@@ -119,6 +127,7 @@ public final class CallAccess {
             String stream =
                     switch (condition) {
                         case StreamCondition each -> each.stream().stream();
+                        case QueryCondition _ -> transaction.partitionKey();
                     };
             if (!user.mayAccess(stream)) {
                 return refuse(stream);
@@ -128,7 +137,10 @@ public final class CallAccess {
     }
 
     private Refusal refuse(String stream) {
-        Refusal refusal = AccessRefusals.forbiddenStream(user.name(), stream);
+        return deny(AccessRefusals.forbiddenStream(user.name(), stream));
+    }
+
+    private Refusal deny(Refusal refusal) {
         onDenied.accept("user " + user.name(), refusal.message());
         return refusal;
     }

@@ -7,6 +7,8 @@ public enum Permission {
     READ,
     /// Append events.
     WRITE,
+    /// Trim streams.
+    TRIM,
     /// Change the state of nodes and partitions.
     OPERATE
 }

@@ -10,6 +10,8 @@ public enum Role {
     READER,
     /// Appends events, and reads them: most decisions depend on earlier events.
     WRITER,
+    /// A writer that may also delete events, by trimming streams.
+    TRIMMER,
     /// Operates the cluster, without access to events.
     OPERATOR,
     /// May do everything, with all streams.
@@ -19,6 +21,7 @@ public enum Role {
         return switch (this) {
             case READER -> permission == Permission.READ;
             case WRITER -> permission == Permission.READ || permission == Permission.WRITE;
+            case TRIMMER -> permission == Permission.TRIM || WRITER.has(permission);
             case OPERATOR -> permission == Permission.OPERATE;
             case ADMIN -> true;
         };

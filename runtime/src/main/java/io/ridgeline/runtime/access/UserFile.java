@@ -162,7 +162,7 @@ public final class UserFile {
                                     new IllegalArgumentException(
                                             "unknown role \""
                                                     + role
-                                                    + "\"; expected reader, writer, operator or"
+                                                    + "\"; expected reader, writer, trimmer, operator or"
                                                     + " admin")));
         }
         if (streams == null) {

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.append;
 
 import io.grpc.ServerCall;
+import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.ExecuteTransaction;
 import io.ridgeline.engine.Role;
 import io.ridgeline.runtime.access.CallAccess;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -184,6 +186,13 @@ public final class AppendRouter {
                 return new PendingAppend(append.bytes(), Refusal.starting());
             }
             Partition partition = table.ofKey(transaction.partitionKey());
+            UUID cluster = append.positionCluster();
+            if (cluster != null && !cluster.equals(table.clusterId())) {
+                return new PendingAppend(
+                        append.bytes(),
+                        AppendRefusals.of(
+                                new AppendResult.PositionInvalid(partition.id()), addresses));
+            }
             if (!admission.tryAcquire(append.bytes())) {
                 return new PendingAppend(append.bytes(), overloaded(partition));
             }

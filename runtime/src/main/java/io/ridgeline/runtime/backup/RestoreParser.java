@@ -14,6 +14,7 @@ import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Condition;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +81,9 @@ public final class RestoreParser {
             Transaction transaction;
             try {
                 transaction = Transaction.parse(payload.asReadOnlyByteBuffer());
+                if (transaction.isTrim()) {
+                    Trim _ = Trim.of(transaction);
+                }
             } catch (MalformedDataException e) {
                 throw new RefusedException(
                         Refusal.invalid("payloads", "is not a transaction: " + e.getMessage()));

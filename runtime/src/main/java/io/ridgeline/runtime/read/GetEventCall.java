@@ -4,6 +4,7 @@ import io.grpc.ServerCall;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.engine.EngineEvent.Transfer.Step;
+import io.ridgeline.engine.query.TrimmedEvents;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -12,11 +13,11 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.RecordedEventWriter;
+import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.EventLocation;
-import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -60,11 +61,7 @@ final class GetEventCall extends StreamingCall<GetEventRequest> {
         if (received == null) {
             throw new RefusedException(Refusal.missingRequest());
         }
-        if (received.getId().size() != 2 * Long.BYTES) {
-            throw new RefusedException(
-                    Refusal.invalid(
-                            "id", "has " + received.getId().size() + " bytes, expected 16"));
-        }
+        UUID id = Uuids.parse("id", received.getId().asReadOnlyByteBuffer());
         if (!boundsRequested) {
             boundsRequested = true;
             requestReadIndexes(received);
@@ -72,8 +69,7 @@ final class GetEventCall extends StreamingCall<GetEventRequest> {
         if (!readIndexes.areKnown()) {
             return Step.WAIT;
         }
-        ByteBuffer bytes = received.getId().asReadOnlyByteBuffer();
-        UUID id = new UUID(bytes.getLong(), bytes.getLong());
+
         String key = received.getPartitionKey();
         if (!key.isEmpty()) {
             Partition partition = planner.requireLocal(planner.partitionOfKey(key));
@@ -137,13 +133,19 @@ final class GetEventCall extends StreamingCall<GetEventRequest> {
                 : index;
     }
 
-    /// {@return false if the caller may not see the event; it then seems not to exist}
+    /// {@return false if the event is trimmed, or the caller may not see it; it then seems not to
+    /// exist}
     private boolean answer(Partition partition, EventLocation location) {
         Transaction transaction = location.entry().transaction();
         Events event = transaction.events();
         while (event.next()) {
             if (event.place() == location.place()) {
                 return access.canSee(event)
+                        && !TrimmedEvents.of(
+                                        transaction.streams().get(event.streamPlace()),
+                                        partition.reader(),
+                                        readableIndex(partition))
+                                .contains(transaction, event)
                         && PlaceholderSink.of(partition, this::write)
                                 .accept(partition, transaction, event);
             }
@@ -159,7 +161,8 @@ final class GetEventCall extends StreamingCall<GetEventRequest> {
                 partition.id(),
                 partition.published().history(),
                 transaction,
-                event);
+                event,
+                false);
         send(out.toMessage());
         return true;
     }

@@ -1,18 +1,26 @@
 package io.ridgeline.runtime.read;
 
+import io.ridgeline.api.v1.PartitionPosition;
+import io.ridgeline.engine.query.QueryCursor;
+import io.ridgeline.engine.query.TrimmedEvents;
+import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.wire.ProtoOutput;
+import io.ridgeline.runtime.wire.RecordedEventWriter;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.LogReader;
+import io.ridgeline.spi.storage.Search;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A moving position in a partition, or in one of its streams. It counts sequences of the partition
-/// or versions of the stream.
+/// A moving position in a partition, in one of its keys, or in one of its streams. It counts
+/// sequences of the partition or versions of the stream.
 final class PartitionCursor {
     private final Partition partition;
     private final @Nullable StreamKey stream;
@@ -26,6 +34,12 @@ final class PartitionCursor {
     /// If this is not -1, the cursor starts at the first event of the stream after this sequence.
     /// The version of that event is not known yet.
     private long afterSequence = -1;
+
+    /// Set if the cursor reads the events of one key.
+    private @Nullable QueryCursor query;
+
+    /// Whether events were omitted since the last one that was sent.
+    private boolean afterGap;
 
     /// @param stream null for the whole partition
     /// @param next the sequence or version of the first event to read
@@ -53,17 +67,60 @@ final class PartitionCursor {
         return cursor;
     }
 
+    /// {@return a forward cursor over the results of a search}
+    static PartitionCursor of(Partition partition, Search search) {
+        PartitionCursor cursor = after(partition, null, search.afterSequence());
+        cursor.query = new QueryCursor(search);
+        return cursor;
+    }
+
+    /// {@return the end of the range that was searched; null unless the cursor reads a key}
+    @Nullable PartitionPosition searchedPosition() {
+        return query == null ? null : positionAt(query.position());
+    }
+
+    PartitionPosition positionAt(long sequence) {
+        return PartitionPosition.newBuilder()
+                .setPartition(partition.id().value())
+                .setHistory(history)
+                .setSequence(sequence)
+                .build();
+    }
+
+    boolean isAfterGap() {
+        return afterGap;
+    }
+
+    /// Writes an event that this cursor has read, if the caller may see it and the filter matches.
+    ///
+    /// @param field the number of the field in the enclosing message
+    /// @return whether it was written
+    boolean write(
+            ProtoOutput out,
+            int field,
+            CallAccess access,
+            EventFilter filter,
+            Transaction transaction,
+            Events event) {
+        if (!access.canSee(event)) {
+            afterGap = true;
+            return false;
+        }
+        if (!filter.matches(event)) {
+            return false;
+        }
+        RecordedEventWriter.write(
+                out, field, partition.id(), history, transaction, event, afterGap);
+        afterGap = false;
+        return true;
+    }
+
     Partition partition() {
         return partition;
     }
 
     @Nullable StreamKey stream() {
         return stream;
-    }
-
-    /// {@return the history that the position belongs to}
-    int history() {
-        return history;
     }
 
     /// Checks that the replica has not moved away, and that no recovery has happened: the position
@@ -81,32 +138,80 @@ final class PartitionCursor {
         return next;
     }
 
-    /// Reads about a page of events, with placeholders for skipped ones. May block on the disk.
+    /// Reads about a page of events, with placeholders for skipped ones, and without trimmed ones.
+    /// May block on the disk.
     ///
-    /// @param lastIndex the last log entry to read, inclusive
-    /// @return whether there were any entries
-    boolean read(long lastIndex, int bytesMax, EventSink sink) {
+    /// @param end the last log entry to read, inclusive
+    /// @return whether anything was left to read
+    boolean read(ReadIndex.UpTo end, int bytesMax, EventSink sink) {
         requireValid();
         if (direction == Direction.BACKWARD && next < 0) {
             return false;
         }
-        if (stream != null && afterSequence >= 0) {
+        EventSink visible = PlaceholderSink.of(partition, sink);
+        if (query != null) {
+            return readKey(query, end, bytesMax, visible);
+        }
+        if (stream != null) {
+            return readStream(stream, end.index(), bytesMax, visible);
+        }
+        LogReader reader = partition.reader();
+        List<Entry> entries = reader.transactions(next, direction, end.index(), bytesMax);
+        return readEntries(entries, TrimmedEvents.among(entries, reader, end.index()), visible);
+    }
+
+    private boolean readKey(QueryCursor matches, ReadIndex.UpTo end, int bytesMax, EventSink sink) {
+        if (matches.position() >= end.lastSequence()) {
+            return false;
+        }
+        matches.read(
+                partition.reader(),
+                end.index(),
+                end.lastSequence(),
+                bytesMax,
+                (transaction, event) -> sink.accept(partition, transaction, event));
+        if (!partition.published().readable()) {
+            // A log that was just deleted for a rebuild has no matches, which proves nothing.
+            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+        }
+        next = matches.position() + 1;
+        return true;
+    }
+
+    private boolean readStream(StreamKey key, long lastIndex, int bytesMax, EventSink sink) {
+        if (afterSequence >= 0) {
             next =
-                    new StreamVersionLookup(stream)
+                    new StreamVersionLookup(key)
                             .firstVersionAfter(partition, afterSequence, lastIndex);
             afterSequence = -1;
         }
-        List<Entry> entries =
-                stream == null
-                        ? partition.reader().transactions(next, direction, lastIndex, bytesMax)
-                        : partition.reader().stream(stream, next, direction, lastIndex, bytesMax);
-        EventSink visible = PlaceholderSink.of(partition, sink);
+        LogReader reader = partition.reader();
+        TrimmedEvents trimmed = TrimmedEvents.of(key, reader, lastIndex);
+        if (next < trimmed.firstVersion(key)) {
+            if (direction == Direction.BACKWARD) {
+                return false;
+            }
+            next = trimmed.firstVersion(key);
+            afterGap = true;
+        }
+        return readEntries(reader.stream(key, next, direction, lastIndex, bytesMax), trimmed, sink);
+    }
+
+    private boolean readEntries(List<Entry> entries, TrimmedEvents trimmed, EventSink sink) {
+        EventSink remaining =
+                (_, transaction, event) -> {
+                    if (trimmed.contains(transaction, event)) {
+                        afterGap = true;
+                        return true;
+                    }
+                    return sink.accept(partition, transaction, event);
+                };
         for (Entry entry : entries) {
             Transaction transaction = entry.transaction();
             boolean more =
                     direction == Direction.FORWARD
-                            ? readForward(transaction, visible)
-                            : readBackward(transaction, visible);
+                            ? readForward(transaction, remaining)
+                            : readBackward(transaction, remaining);
             if (!more) {
                 break;
             }

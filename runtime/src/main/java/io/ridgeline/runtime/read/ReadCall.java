@@ -1,6 +1,8 @@
 package io.ridgeline.runtime.read;
 
 import io.grpc.ServerCall;
+import io.ridgeline.api.v1.PartitionPosition;
+import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.engine.EngineEvent.Transfer.Step;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -8,15 +10,18 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
-import io.ridgeline.runtime.wire.RecordedEventWriter;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A read of existing events. It ends at the last event that was confirmed when it began.
-final class ReadCall<Q> extends StreamingCall<Q> implements EventSink {
+final class ReadCall<Q> extends StreamingCall<Q> {
     private static final int READ_RESPONSE_EVENTS = 1;
+
+    /// A search without results shows at this interval that it is still running.
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Function<Q, ReadPlan> planner;
     private final CallAccess access = CallAccess.current();
@@ -31,6 +36,8 @@ final class ReadCall<Q> extends StreamingCall<Q> implements EventSink {
 
     /// The number of events that the limit still allows.
     private long left;
+
+    private long sentNanos = System.nanoTime();
 
     /// The output buffer of the thread that runs the current step.
     private ProtoOutput out = new ProtoOutput(0);
@@ -91,8 +98,18 @@ final class ReadCall<Q> extends StreamingCall<Q> implements EventSink {
             ReadPlan.Part part = reading.parts().get(index);
             out = ThreadLocalOutput.take();
             boolean any =
-                    part.cursor().read(readIndexes.of(part.partition()).index(), pageBytes, this);
-            if (out.length() > 0) {
+                    part.cursor()
+                            .read(
+                                    readIndexes.of(part.partition()),
+                                    pageBytes,
+                                    (_, transaction, event) ->
+                                            accept(
+                                                    part.cursor(),
+                                                    reading.filter(),
+                                                    transaction,
+                                                    event));
+            if (out.length() > 0 || (any && System.nanoTime() - sentNanos > PROGRESS_NANOS)) {
+                sentNanos = System.nanoTime();
                 send(out.toMessage());
             }
             if (any) {
@@ -100,25 +117,25 @@ final class ReadCall<Q> extends StreamingCall<Q> implements EventSink {
                 return Step.MORE;
             }
         }
+        for (ReadPlan.Part part : reading.parts()) {
+            PartitionPosition searched = part.cursor().searchedPosition();
+            if (searched != null) {
+                send(
+                        EncodedMessage.of(
+                                ReadResponse.newBuilder()
+                                        .setPosition(searched)
+                                        .build()
+                                        .toByteArray()));
+            }
+        }
         return Step.DONE;
     }
 
-    @Override
-    public boolean accept(Partition partition, Transaction transaction, Events event) {
-        if (left <= 0) {
-            return false;
+    private boolean accept(
+            PartitionCursor cursor, EventFilter filter, Transaction transaction, Events event) {
+        if (cursor.write(out, READ_RESPONSE_EVENTS, access, filter, transaction, event)) {
+            left--;
         }
-        if (!access.canSee(event)) {
-            return !isStepFull();
-        }
-        left--;
-        RecordedEventWriter.write(
-                out,
-                READ_RESPONSE_EVENTS,
-                partition.id(),
-                partition.published().history(),
-                transaction,
-                event);
         if (out.length() >= pageBytes) {
             send(out.toMessage());
             out.clear();

@@ -8,7 +8,8 @@ import java.util.List;
 /// @param parts one for each partition or stream; they are read in turn, page by page
 /// @param limit the maximum number of events; [Long#MAX_VALUE] for no limit
 /// @param latest whether the read is linearizable
-record ReadPlan(List<Part> parts, long limit, boolean latest) {
+/// @param filter selects the events to return
+record ReadPlan(List<Part> parts, long limit, boolean latest, EventFilter filter) {
 
     /// The part of a read in one partition.
     ///

@@ -2,10 +2,12 @@ package io.ridgeline.runtime.read;
 
 import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.Consistency;
+import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
+import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.engine.Origin;
@@ -15,11 +17,13 @@ import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
+import io.ridgeline.runtime.wire.QueryParser;
+import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
-import java.nio.ByteBuffer;
+import io.ridgeline.spi.storage.Search;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -61,14 +65,16 @@ final class ReadPlanner {
                     request.getStartAfter(),
                     visible,
                     limit(request.hasLimit(), request.getLimit()),
-                    request.getConsistency());
+                    request.getConsistency(),
+                    request.getFilter());
         }
         long from = request.hasFromVersion() ? request.getFromVersion() : start(direction);
         return plan(
                 new PartitionCursor(partition, key, direction, saturated(from)),
                 visible,
                 limit(request.hasLimit(), request.getLimit()),
-                request.getConsistency());
+                request.getConsistency(),
+                request.getFilter());
     }
 
     ReadPlan plan(ReadPartitionRequest request) {
@@ -84,14 +90,35 @@ final class ReadPlanner {
                     request.getStartAfter(),
                     visible,
                     limit(request.hasLimit(), request.getLimit()),
-                    request.getConsistency());
+                    request.getConsistency(),
+                    request.getFilter());
         }
         long from = request.hasFromSequence() ? request.getFromSequence() : start(direction);
         return plan(
                 new PartitionCursor(partition, null, direction, saturated(from)),
                 visible,
                 limit(request.hasLimit(), request.getLimit()),
-                request.getConsistency());
+                request.getConsistency(),
+                request.getFilter());
+    }
+
+    ReadPlan plan(ReadQueryRequest request) {
+        Partition partition = localPartitionOfKey(request.getPartitionKey());
+        long seen = sequence("after", request.getAfter(), partition);
+        long visible =
+                visibleSequence(
+                        request.getConsistency(), "visible", request.getVisible(), partition);
+        Search search =
+                new Search(
+                        request.getPartitionKey(),
+                        QueryParser.parse(request.getFilter()),
+                        request.hasAfter() ? seen : saturated(request.getFromSequence()) - 1);
+        return plan(
+                PartitionCursor.of(partition, search),
+                Math.max(seen, visible),
+                limit(request.hasLimit(), request.getLimit()),
+                request.getConsistency(),
+                request.getFilter());
     }
 
     private ReadPlan planAfter(
@@ -100,21 +127,28 @@ final class ReadPlanner {
             Position startAfter,
             long visible,
             long limit,
-            Consistency consistency) {
+            Consistency consistency,
+            Filter filter) {
         long start = sequence("start_after", startAfter, partition);
         return plan(
                 PartitionCursor.after(partition, stream, start),
                 Math.max(visible, start),
                 limit,
-                consistency);
+                consistency,
+                filter);
     }
 
     private static ReadPlan plan(
-            PartitionCursor cursor, long visible, long limit, Consistency consistency) {
+            PartitionCursor cursor,
+            long visible,
+            long limit,
+            Consistency consistency,
+            Filter filter) {
         return new ReadPlan(
                 List.of(new ReadPlan.Part(cursor, visible)),
                 limit,
-                consistency == Consistency.LINEARIZABLE);
+                consistency == Consistency.LINEARIZABLE,
+                EventFilter.of(filter));
     }
 
     private static void requireForward(Direction direction, boolean hasNumber, String number) {
@@ -143,15 +177,17 @@ final class ReadPlanner {
         return new ReadPlan(
                 parts,
                 limit(request.hasLimit(), request.getLimit()),
-                request.getConsistency() == Consistency.LINEARIZABLE);
+                request.getConsistency() == Consistency.LINEARIZABLE,
+                EventFilter.of(request.getFilter()));
     }
 
     SubscriptionPlan plan(SubscribeRequest request) {
         return switch (request.getSourceCase()) {
             case STREAM -> planOne(subscribed(request.getStream()));
             case PARTITION -> planOne(subscribed(request.getPartition()));
+            case KEY -> planOne(subscribed(request.getKey(), request.getFilter()));
             case ALL -> planAll(request.getAll());
-            case SOURCE_NOT_SET -> throw invalid("source", "set stream, partition or all");
+            case SOURCE_NOT_SET -> throw invalid("source", "set stream, key, partition or all");
         };
     }
 
@@ -202,6 +238,18 @@ final class ReadPlanner {
         };
     }
 
+    private SubscribedPartition subscribed(SubscribeRequest.KeySource source, Filter filter) {
+        Partition partition = localPartitionOfKey(source.getPartitionKey());
+        long after =
+                switch (source.getFromCase()) {
+                    case END -> partition.published().lastSequence();
+                    case AFTER -> sequence("key.after", source.getAfter(), partition);
+                    case FROM_SEQUENCE, FROM_NOT_SET -> saturated(source.getFromSequence()) - 1;
+                };
+        return SubscribedPartition.of(
+                partition, new Search(source.getPartitionKey(), QueryParser.parse(filter), after));
+    }
+
     /// {@return the sequence that a position has in each of the given partitions}
     ///
     /// Other partitions of the position are ignored, so that a client can send one position to all
@@ -243,11 +291,7 @@ final class ReadPlanner {
         if (id.isEmpty()) {
             return null;
         }
-        if (id.size() != 2 * Long.BYTES) {
-            throw invalid(field + ".cluster_id", "has " + id.size() + " bytes, expected 16");
-        }
-        ByteBuffer bytes = id.asReadOnlyByteBuffer();
-        UUID given = new UUID(bytes.getLong(), bytes.getLong());
+        UUID given = Uuids.parse(field + ".cluster_id", id.asReadOnlyByteBuffer());
         UUID own = partitions.get().clusterId();
         if (given.equals(own)) {
             return null;
@@ -335,6 +379,13 @@ final class ReadPlanner {
             throw new RefusedException(ReadRefusals.unknown(id));
         }
         return partition;
+    }
+
+    Partition localPartitionOfKey(String partitionKey) {
+        if (partitionKey.isEmpty()) {
+            throw invalid("partition_key", "is empty");
+        }
+        return requireLocal(partitionOfKey(partitionKey));
     }
 
     Partition partitionOfKey(String partitionKey) {

@@ -1,9 +1,11 @@
 package io.ridgeline.runtime.read;
 
 import io.grpc.ServerCall;
+import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
+import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.ReportProgressRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
@@ -119,6 +121,18 @@ public final class ReadService implements AutoCloseable {
     public ServerCall.Listener<ReadAllRequest> readAll(
             ServerCall<ReadAllRequest, EncodedMessage> call, long callDeadlineNanos) {
         return new ReadCall<>(call, this, planner::plan, deadlineNanos(callDeadlineNanos));
+    }
+
+    /// {@return the listener for a `ReadQuery` call}
+    public ServerCall.Listener<ReadQueryRequest> readQuery(
+            ServerCall<ReadQueryRequest, EncodedMessage> call, long callDeadlineNanos) {
+        return new ReadCall<>(call, this, planner::plan, deadlineNanos(callDeadlineNanos));
+    }
+
+    /// {@return the listener for a `GetBounds` call}
+    public ServerCall.Listener<GetBoundsRequest> getBounds(
+            ServerCall<GetBoundsRequest, EncodedMessage> call, long callDeadlineNanos) {
+        return new GetBoundsCall(call, this, planner, deadlineNanos(callDeadlineNanos));
     }
 
     /// {@return the listener for a `GetEvent` call}

@@ -4,6 +4,7 @@ import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.StreamSummary;
 import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.query.TrimmedEvents;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -119,6 +120,7 @@ public final class StreamListing {
                 Events event = transaction.events();
                 while (event.next()) {
                     if (event.version() == 0
+                            && !transaction.isTrim()
                             && event.sequence() >= next
                             && event.stream().startsWith(request.getPrefix())
                             && access.canSee(event)) {
@@ -161,12 +163,13 @@ public final class StreamListing {
                         .setStream(stream.stream())
                         .setPartitionKey(stream.partitionKey())
                         .setPartition(partition.id().value());
+        long trimmed = TrimmedEvents.of(stream, partition.reader(), lastIndex).firstVersion(stream);
         int place = last.transaction().streams().indexOf(stream);
         Events event = last.transaction().events();
         while (event.next()) {
             if (event.streamPlace() == place) {
                 summary.setLastVersion(event.version())
-                        .setEvents(event.version() + 1)
+                        .setEvents(event.version() + 1 - trimmed)
                         .setLastChangeMicros(event.createdMicros());
             }
         }

@@ -1,27 +1,28 @@
 package io.ridgeline.runtime.read;
 
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import java.util.List;
 
-/// Finds versions of a stream in its partition.
+/// Finds versions of a stream in its partition, trimmed ones included.
 record StreamVersionLookup(StreamKey stream) {
 
     /// {@return the version that the next event of the stream gets}
     ///
     /// @param lastIndex the last log entry to consider
     long nextVersion(Partition partition, long lastIndex) {
-        PartitionCursor last =
-                new PartitionCursor(partition, stream, Direction.BACKWARD, Long.MAX_VALUE);
-        long[] found = {-1};
-        last.read(
-                lastIndex,
-                1,
-                (in, transaction, event) -> {
-                    found[0] = event.version();
-                    return false;
-                });
-        return found[0] + 1;
+        List<Entry> last =
+                partition.reader().stream(stream, Long.MAX_VALUE, Direction.BACKWARD, lastIndex, 1);
+        if (last.isEmpty()) {
+            return 0;
+        }
+        Transaction transaction = last.getFirst().transaction();
+        int place = transaction.streams().indexOf(stream);
+        return transaction.firstVersion(place) + transaction.eventCount(place);
     }
 
     /// {@return the version of the first event of the stream after a sequence of the partition; the
@@ -47,15 +48,15 @@ record StreamVersionLookup(StreamKey stream) {
 
     /// {@return the sequence of an event of the stream; -1 if it does not exist}
     long sequence(Partition partition, long version, long lastIndex) {
-        long[] found = {-1};
-        new PartitionCursor(partition, stream, Direction.FORWARD, version)
-                .read(
-                        lastIndex,
-                        1,
-                        (in, transaction, event) -> {
-                            found[0] = event.sequence();
-                            return false;
-                        });
-        return found[0];
+        for (Entry entry :
+                partition.reader().stream(stream, version, Direction.FORWARD, lastIndex, 1)) {
+            Events event = entry.transaction().events();
+            while (event.next()) {
+                if (event.stream().equals(stream.stream()) && event.version() >= version) {
+                    return event.sequence();
+                }
+            }
+        }
+        return -1;
     }
 }

@@ -15,7 +15,6 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
-import io.ridgeline.runtime.wire.RecordedEventWriter;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import java.nio.ByteBuffer;
@@ -110,7 +109,7 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
             }
         }
         boolean any = readPage(current);
-        if (!any && checkpointDue) {
+        if (checkpointDue) {
             checkpointDue = false;
             sendCheckpoint(current);
         }
@@ -119,7 +118,10 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
             caughtUpSent = true;
             eventsSinceCheckpoint = 0;
             SubscribeFrame.CaughtUp caughtUp =
-                    SubscribeFrame.CaughtUp.newBuilder().setPosition(position(current)).build();
+                    SubscribeFrame.CaughtUp.newBuilder()
+                            .setAfterGap(isAfterGap(current))
+                            .setPosition(position(current))
+                            .build();
             send(SubscribeFrame.newBuilder().setCaughtUp(caughtUp).build());
         }
         return any ? Step.MORE : Step.WAIT;
@@ -200,20 +202,11 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
     @Override
     public boolean accept(Partition partition, Transaction transaction, Events event) {
         eventsSinceCheckpoint++;
-        if (reading != null) {
-            reading.onRead(event);
-        }
-        if (access.canSee(event) && filter.matches(event)) {
-            RecordedEventWriter.write(
-                    out,
-                    EVENTS_EVENTS,
-                    partition.id(),
-                    partition.published().history(),
-                    transaction,
-                    event);
-            if (out.length() >= reads.pageBytes()) {
-                sendEvents();
-            }
+        SubscribedPartition current = Objects.requireNonNull(reading);
+        current.onRead(event);
+        current.cursor().write(out, EVENTS_EVENTS, access, filter, transaction, event);
+        if (out.length() >= reads.pageBytes()) {
+            sendEvents();
         }
         if (eventsSinceCheckpoint >= checkpointEvents && plan != null) {
             sendEvents();
@@ -234,13 +227,21 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
         eventsSinceCheckpoint = 0;
         if (current.partitions().stream().anyMatch(SubscribedPartition::hasUnreportedProgress)) {
             SubscribeFrame.Checkpoint checkpoint =
-                    SubscribeFrame.Checkpoint.newBuilder().setPosition(position(current)).build();
+                    SubscribeFrame.Checkpoint.newBuilder()
+                            .setAfterGap(isAfterGap(current))
+                            .setPosition(position(current))
+                            .build();
             send(SubscribeFrame.newBuilder().setCheckpoint(checkpoint).build());
         }
     }
 
     private void send(SubscribeFrame frame) {
         send(EncodedMessage.of(frame.toByteArray()));
+    }
+
+    private static boolean isAfterGap(SubscriptionPlan current) {
+        return current.partitions().stream()
+                .anyMatch(each -> each.stream() != null && each.cursor().isAfterGap());
     }
 
     private static Position position(SubscriptionPlan current) {

@@ -8,6 +8,7 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,18 @@ final class SubscribedPartition {
         return new SubscribedPartition(PartitionCursor.after(partition, stream, last), last, last);
     }
 
+    /// {@return a subscription to the results of a search}
+    static SubscribedPartition of(Partition partition, Search search) {
+        return new SubscribedPartition(
+                PartitionCursor.of(partition, search),
+                partition.published().lastSequence(),
+                search.afterSequence());
+    }
+
+    PartitionCursor cursor() {
+        return cursor;
+    }
+
     Partition partition() {
         return cursor.partition();
     }
@@ -126,12 +139,20 @@ final class SubscribedPartition {
     boolean read(int pageBytes, EventSink sink) {
         PartitionView published = cursor.partition().published();
         long before = cursor.next();
-        boolean any = cursor.read(published.watermark().index(), pageBytes, sink);
+        boolean any =
+                cursor.read(
+                        new ReadIndex.UpTo(published.watermark().index(), published.lastSequence()),
+                        pageBytes,
+                        sink);
         if (!any || cursor.next() == before) {
             // Nothing is left below the watermark.
             readSequence = Math.max(readSequence, published.lastSequence());
             isAtEnd = true;
             return false;
+        }
+        if (cursor.stream() == null) {
+            // The sink has not seen trimmed events, or those of other keys.
+            readSequence = cursor.next() - 1;
         }
         sentSequence = readSequence;
         isAtEnd = cursor.stream() == null && cursor.next() > published.lastSequence();
@@ -155,12 +176,7 @@ final class SubscribedPartition {
     /// {@return the current position, which counts as reported from now on}
     PartitionPosition reportPosition() {
         reportedSequence = readSequence;
-        Partition partition = cursor.partition();
-        return PartitionPosition.newBuilder()
-                .setPartition(partition.id().value())
-                .setHistory(cursor.history())
-                .setSequence(readSequence)
-                .build();
+        return cursor.positionAt(readSequence);
     }
 
     long readSequence() {

@@ -64,7 +64,10 @@ public final class SubscriberProgress {
         }
         this.partitions = partitions;
         this.isBlocked = isBlocked;
-        stream = request.getStream().getStream();
+        stream =
+                request.hasKey()
+                        ? request.getKey().getPartitionKey()
+                        : request.getStream().getStream();
         progressId = request.getProgressId();
         identity =
                 Subscriber.newBuilder()
@@ -79,6 +82,7 @@ public final class SubscriberProgress {
     private static String source(SubscribeRequest request) {
         return switch (request.getSourceCase()) {
             case STREAM -> "stream " + request.getStream().getStream();
+            case KEY -> "key " + request.getKey().getPartitionKey();
             case PARTITION -> "partition " + request.getPartition().getPartition();
             case ALL, SOURCE_NOT_SET -> "all";
         };

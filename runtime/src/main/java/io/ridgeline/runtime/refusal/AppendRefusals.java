@@ -42,6 +42,43 @@ public final class AppendRefusals {
                                         text(conflict.expected())),
                         metadata);
             }
+            case AppendResult.QueryConflict conflict -> {
+                metadata.put("id", conflict.id().toString());
+                metadata.put("stream", conflict.stream());
+                metadata.put("version", Long.toString(conflict.version()));
+                metadata.put("type", conflict.type());
+                metadata.put("history", Integer.toString(conflict.history()));
+                metadata.put("sequence", Long.toString(conflict.sequence()));
+                yield new Refusal(
+                        ErrorCode.QUERY_CONFLICT,
+                        "event %s (version %d of stream \"%s\") matches the condition; read the query and decide again"
+                                .formatted(conflict.type(), conflict.version(), conflict.stream()),
+                        metadata);
+            }
+            case AppendResult.ConditionTooWide refused -> {
+                metadata.put("searched_sequence", Long.toString(refused.searchedSequence()));
+                yield new Refusal(
+                        ErrorCode.CONDITION_TOO_WIDE,
+                        "the condition would have to examine too many events, and has no match up to sequence "
+                                + refused.searchedSequence()
+                                + "; read the query, and use the position of its result",
+                        metadata);
+            }
+            case AppendResult.PositionInvalid refused ->
+                    new Refusal(
+                            ErrorCode.POSITION_INVALID,
+                            "the position of the condition is not in partition "
+                                    + refused.partition()
+                                    + " of this cluster and history; read the query again with the partition key of the append",
+                            metadata);
+            case AppendResult.UpgradeRequired refused -> {
+                metadata.put("version", Integer.toString(refused.version()));
+                yield new Refusal(
+                        ErrorCode.UPGRADE_REQUIRED,
+                        "the request needs version %d; upgrade all nodes, and run 'ridgeline upgrade finish'"
+                                .formatted(refused.version()),
+                        metadata);
+            }
             case AppendResult.EventIdConflict conflict -> {
                 metadata.put("id", conflict.id().toString());
                 metadata.put("reason", conflict.reason().name());

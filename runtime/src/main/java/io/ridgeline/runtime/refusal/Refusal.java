@@ -118,7 +118,13 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
     /// {@return the gRPC status of an error code}
     static Status.Code statusCode(ErrorCode code) {
         return switch (code) {
-            case VERSION_CONFLICT, WRONG_CLUSTER, COMMAND_REFUSED, WOULD_LOSE_REDUNDANCY ->
+            case VERSION_CONFLICT,
+                    QUERY_CONFLICT,
+                    CONDITION_TOO_WIDE,
+                    UPGRADE_REQUIRED,
+                    WRONG_CLUSTER,
+                    COMMAND_REFUSED,
+                    WOULD_LOSE_REDUNDANCY ->
                     Status.Code.FAILED_PRECONDITION;
             case EVENT_ID_CONFLICT -> Status.Code.ALREADY_EXISTS;
             case INVALID_REQUEST, TOO_LARGE -> Status.Code.INVALID_ARGUMENT;
@@ -133,7 +139,7 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
             case OVERLOADED, STORAGE_FULL -> Status.Code.RESOURCE_EXHAUSTED;
             case TIMEOUT -> Status.Code.DEADLINE_EXCEEDED;
             case DAMAGED -> Status.Code.DATA_LOSS;
-            case HISTORY_MISMATCH -> Status.Code.OUT_OF_RANGE;
+            case HISTORY_MISMATCH, POSITION_INVALID -> Status.Code.OUT_OF_RANGE;
             case UNKNOWN_METHOD -> Status.Code.UNIMPLEMENTED;
             case UNAUTHENTICATED -> Status.Code.UNAUTHENTICATED;
             case PERMISSION_DENIED -> Status.Code.PERMISSION_DENIED;

@@ -13,10 +13,12 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
 import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.GetRoutingRequest;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
+import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.ReportProgressRequest;
 import io.ridgeline.api.v1.ReportProgressResponse;
@@ -71,6 +73,16 @@ public final class EventStoreService implements BindableService {
                 raw(EventStoreGrpc.getReadAllMethod()),
                 new ParsingCallHandler<>(
                         ReadAllRequest.parser(), call -> reads.readAll(call, callDeadlineNanos())));
+        definition.bind(
+                raw(EventStoreGrpc.getReadQueryMethod()),
+                new ParsingCallHandler<>(
+                        ReadQueryRequest.parser(),
+                        call -> reads.readQuery(call, callDeadlineNanos())));
+        definition.bind(
+                raw(EventStoreGrpc.getGetBoundsMethod()),
+                new ParsingCallHandler<>(
+                        GetBoundsRequest.parser(),
+                        call -> reads.getBounds(call, callDeadlineNanos())));
         definition.bind(
                 raw(EventStoreGrpc.getGetEventMethod()),
                 new ParsingCallHandler<>(

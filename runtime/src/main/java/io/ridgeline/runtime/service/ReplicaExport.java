@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.ridgeline.api.v1.ExportReplicaResponse;
 import io.ridgeline.engine.CommandResult;
 import io.ridgeline.engine.PartitionStatus;
+import io.ridgeline.engine.query.TrimmedEvents;
 import io.ridgeline.runtime.refusal.CommandRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
@@ -14,7 +15,9 @@ import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.StorageException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -58,26 +61,34 @@ final class ReplicaExport {
         }
         ProtoOutput out = new ProtoOutput(PAGE_BYTES);
         try {
-            for (Entry entry :
-                    partition
-                            .reader()
-                            .transactions(
-                                    fromSequence,
-                                    Direction.FORWARD,
-                                    status.last().index(),
-                                    PAGE_BYTES)) {
-                Transaction transaction = entry.transaction();
-                Events events = transaction.events();
-                while (out.length() < PAGE_BYTES && events.next()) {
-                    if (events.sequence() >= fromSequence) {
-                        RecordedEventWriter.write(
-                                out,
-                                ExportReplicaResponse.EVENTS_FIELD_NUMBER,
-                                partition.id(),
-                                status.history(),
-                                transaction,
-                                events);
+            LogReader reader = partition.reader();
+            long lastIndex = status.last().index();
+            long next = fromSequence;
+            // An empty response ends the export, so pages of trimmed events are passed over.
+            while (out.length() == 0) {
+                List<Entry> entries =
+                        reader.transactions(next, Direction.FORWARD, lastIndex, PAGE_BYTES);
+                if (entries.isEmpty()) {
+                    break;
+                }
+                TrimmedEvents trimmed =
+                        TrimmedEvents.among(entries, reader, status.watermark().index());
+                for (Entry entry : entries) {
+                    Transaction transaction = entry.transaction();
+                    Events events = transaction.events();
+                    while (out.length() < PAGE_BYTES && events.next()) {
+                        if (events.sequence() >= next && !trimmed.contains(transaction, events)) {
+                            RecordedEventWriter.write(
+                                    out,
+                                    ExportReplicaResponse.EVENTS_FIELD_NUMBER,
+                                    partition.id(),
+                                    status.history(),
+                                    transaction,
+                                    events,
+                                    false);
+                        }
                     }
+                    next = transaction.lastSequence() + 1;
                 }
             }
             return ExportReplicaResponse.parseFrom(out.toByteArray());

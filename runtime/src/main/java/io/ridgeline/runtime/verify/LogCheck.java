@@ -28,19 +28,24 @@ final class LogCheck {
     private static final long UNKNOWN = -1;
 
     private final LogReader reader;
+    private final boolean purgedDigest;
     private final VerifyReplicaResponse.Builder result = VerifyReplicaResponse.newBuilder();
     private final VerifyCursor.Builder cursor;
 
-    private LogCheck(LogReader reader, VerifyCursor after) {
+    private LogCheck(LogReader reader, VerifyCursor after, boolean purgedDigest) {
+        this.purgedDigest = purgedDigest;
         this.reader = reader;
         this.cursor = after.toBuilder();
     }
 
     /// {@return the findings in the next entries, which may end before `lastIndex`}
     ///
+    /// @param purgedDigest whether the digest must not depend on what the replica has purged
     /// @throws StorageException of kind `DAMAGED` if the storage cannot locate the entries
-    static VerifyReplicaResponse entries(LogReader reader, VerifyCursor after, long lastIndex) {
-        return new LogCheck(reader, after).run(Math.min(lastIndex, after.getIndex() + ENTRIES_MAX));
+    static VerifyReplicaResponse entries(
+            LogReader reader, VerifyCursor after, long lastIndex, boolean purgedDigest) {
+        return new LogCheck(reader, after, purgedDigest)
+                .run(Math.min(lastIndex, after.getIndex() + ENTRIES_MAX));
     }
 
     /// {@return the contradictions between a watermark and the log}
@@ -82,10 +87,11 @@ final class LogCheck {
     }
 
     private void check(Entry entry) {
-        byte[] bytes = new byte[entry.lengthBytes()];
-        entry.encoded().get(bytes);
+        Entry hashed = purgedDigest ? entry.purge(_ -> true) : entry;
+        byte[] bytes = new byte[hashed.lengthBytes()];
+        hashed.encoded().get(bytes);
         result.setDigest(result.getDigest() + XxHash64.hash(bytes, 0));
-        result.setBytes(result.getBytes() + bytes.length);
+        result.setBytes(result.getBytes() + entry.lengthBytes());
         if (entry.index() != cursor.getIndex() + 1) {
             report(entry, "follows entry " + cursor.getIndex());
         }

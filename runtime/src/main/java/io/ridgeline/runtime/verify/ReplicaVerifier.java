@@ -52,6 +52,7 @@ public final class ReplicaVerifier {
             }
             return found.setConfirmedIndex(view.watermark().index())
                     .setHistory(view.history())
+                    .setKnowsPurgedDigest(true)
                     .build();
         } catch (StorageException e) {
             ErrorCode code =
@@ -76,7 +77,11 @@ public final class ReplicaVerifier {
     private static VerifyReplicaResponse check(Partition partition, VerifyReplicaRequest request) {
         LogReader reader = partition.reader();
         VerifyReplicaResponse found =
-                LogCheck.entries(reader, request.getAfter(), request.getLastIndex());
+                LogCheck.entries(
+                        reader,
+                        request.getAfter(),
+                        request.getLastIndex(),
+                        request.getPurgedDigest());
         List<Long> damaged = found.getDamagedIndexesList();
         if (damaged.isEmpty() || request.getDryRun() || !report(partition, damaged)) {
             return found;
@@ -88,7 +93,11 @@ public final class ReplicaVerifier {
                 repaired++;
             }
         }
-        return LogCheck.entries(reader, request.getAfter(), found.getCursor().getIndex())
+        return LogCheck.entries(
+                        reader,
+                        request.getAfter(),
+                        found.getCursor().getIndex(),
+                        request.getPurgedDigest())
                 .toBuilder()
                 .setRepairedEntries(repaired)
                 .build();

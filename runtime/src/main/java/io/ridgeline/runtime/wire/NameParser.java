@@ -1,8 +1,12 @@
 package io.ridgeline.runtime.wire;
 
+import static io.ridgeline.api.v1.Tag.KEY_FIELD_NUMBER;
+import static io.ridgeline.api.v1.Tag.VALUE_FIELD_NUMBER;
+
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.spi.event.Tag;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
@@ -12,6 +16,9 @@ import java.util.Arrays;
 /// Parses names: text of limited length without control characters. Names that begin with `$` are
 /// reserved for the system.
 final class NameParser {
+    private static final int TAG_KEY_BYTES_MAX = 256;
+    private static final int TAG_VALUE_BYTES_MAX = 1_024;
+
     private final ProtoReader in;
     private final byte[] message;
     private final int bytesMax;
@@ -40,17 +47,33 @@ final class NameParser {
         return recent(types, "events.type");
     }
 
-    String conditionStream() {
-        return name("conditions.stream.stream", "ridgeline.limits.name-bytes", bytesMax);
+    /// {@return a stream id or a type}
+    String name(String field) {
+        return name(field, "ridgeline.limits.name-bytes", bytesMax);
     }
 
     /// {@return the key; empty if the stream id is the key}
     String partitionKey() {
-        return name("partition_key", "ridgeline.limits.name-bytes", bytesMax);
+        return name("partition_key");
     }
 
-    String tagKey() {
-        return name("events.tags.key", "fixed", 256);
+    /// Parses the `Tag` message in the current field.
+    Tag tag(String keyField, String valueField) {
+        String key = "";
+        String value = "";
+        int outer = in.enter();
+        for (int field = in.field(); field != 0; field = in.field()) {
+            switch (field) {
+                case KEY_FIELD_NUMBER -> key = name(keyField, "fixed", TAG_KEY_BYTES_MAX);
+                case VALUE_FIELD_NUMBER -> value = text(valueField, "fixed", TAG_VALUE_BYTES_MAX);
+                default -> in.skip();
+            }
+        }
+        in.leave(outer);
+        if (key.isEmpty()) {
+            throw new RefusedException(Refusal.invalid(keyField, "is empty"));
+        }
+        return new Tag(key, value);
     }
 
     private String recent(Recent recent, String field) {

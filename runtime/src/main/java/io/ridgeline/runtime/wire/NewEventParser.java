@@ -9,8 +9,6 @@ import static io.ridgeline.api.v1.NewEvent.SCHEMA_ID_FIELD_NUMBER;
 import static io.ridgeline.api.v1.NewEvent.STREAM_FIELD_NUMBER;
 import static io.ridgeline.api.v1.NewEvent.TAGS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.NewEvent.TYPE_FIELD_NUMBER;
-import static io.ridgeline.api.v1.Tag.KEY_FIELD_NUMBER;
-import static io.ridgeline.api.v1.Tag.VALUE_FIELD_NUMBER;
 
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -27,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Parses `NewEvent` messages.
 final class NewEventParser {
     private static final int CONTENT_TYPE_BYTES_MAX = 256;
-    private static final int TAG_VALUE_BYTES_MAX = 1_024;
+
     private static final String JSON = "application/json";
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
@@ -70,9 +68,7 @@ final class NewEventParser {
                     if (tags.isEmpty()) {
                         tags = new ArrayList<>();
                     }
-                    int outer = in.enter();
                     tags.add(parseTag(tags.size()));
-                    in.leave(outer);
                 }
                 case CREATED_MICROS_FIELD_NUMBER -> createdMicros = in.number();
                 case SCHEMA_ID_FIELD_NUMBER -> schemaId = (int) in.number();
@@ -134,20 +130,7 @@ final class NewEventParser {
                             before + 1L,
                             limits.eventTagsMax()));
         }
-        String key = "";
-        String value = "";
-        for (int field = in.field(); field != 0; field = in.field()) {
-            switch (field) {
-                case KEY_FIELD_NUMBER -> key = names.tagKey();
-                case VALUE_FIELD_NUMBER ->
-                        value = names.text("events.tags.value", "fixed", TAG_VALUE_BYTES_MAX);
-                default -> in.skip();
-            }
-        }
-        if (key.isEmpty()) {
-            throw invalid("events.tags.key", "is empty");
-        }
-        return new Tag(key, value);
+        return names.tag("events.tags.key", "events.tags.value");
     }
 
     private static List<Tag> sorted(int place, List<Tag> tags) {

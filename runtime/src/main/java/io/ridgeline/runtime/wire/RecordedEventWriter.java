@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.wire;
 
+import static io.ridgeline.api.v1.RecordedEvent.AFTER_GAP_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.CONTENT_TYPE_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.CREATED_MICROS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.DATA_FIELD_NUMBER;
@@ -33,13 +34,15 @@ public final class RecordedEventWriter {
     ///
     /// @param field the number of the field in the enclosing message
     /// @param history the current history of the partition
+    /// @param afterGap whether events before this one were omitted
     public static void write(
             ProtoOutput out,
             int field,
             PartitionId partition,
             int history,
             Transaction transaction,
-            Events event) {
+            Events event,
+            boolean afterGap) {
         int guess = FIXED_BYTES_GUESS + event.dataLength() + event.metadataLength();
         int begun = out.begin(field, guess);
         out.sizedHeader(ID_FIELD_NUMBER, 2 * Long.BYTES);
@@ -76,6 +79,7 @@ public final class RecordedEventWriter {
             out.text(PARTITION_KEY_FIELD_NUMBER, key);
         }
         out.unsigned(HISTORY_FIELD_NUMBER, history);
+        out.flag(AFTER_GAP_FIELD_NUMBER, afterGap);
         out.end(begun, guess);
     }
 

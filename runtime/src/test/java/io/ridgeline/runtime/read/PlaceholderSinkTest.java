@@ -90,7 +90,7 @@ class PlaceholderSinkTest {
 
     private boolean receive(Partition from, Transaction in, Events event) {
         ProtoOutput out = new ProtoOutput(100);
-        RecordedEventWriter.write(out, 1, from.id(), from.published().history(), in, event);
+        RecordedEventWriter.write(out, 1, from.id(), from.published().history(), in, event, false);
         try {
             received.addAll(
                     io.ridgeline.api.v1.ReadResponse.parseFrom(out.toByteArray()).getEventsList());

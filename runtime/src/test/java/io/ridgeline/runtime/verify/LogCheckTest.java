@@ -83,22 +83,17 @@ class LogCheckTest {
     }
 
     private List<String> problems(String query, Object answer) {
-        return LogCheck.entries(answering(query, answer), START, 1).getProblemsList();
+        return check(answering(query, answer), START, 1).getProblemsList();
     }
 
     @Test
     void theDigestsOfPartsAddUpAndDependOnTheEntries() {
-        VerifyReplicaResponse first = LogCheck.entries(reader, START, 1);
-        VerifyReplicaResponse rest = LogCheck.entries(reader, first.getCursor(), 5);
+        VerifyReplicaResponse first = check(reader, START, 1);
+        VerifyReplicaResponse rest = check(reader, first.getCursor(), 5);
         assertThat(rest.getProblemsList()).isEmpty();
-        assertThat(LogCheck.entries(reader, START, 5).getDigest())
+        assertThat(check(reader, START, 5).getDigest())
                 .isEqualTo(first.getDigest() + rest.getDigest());
-        assertThat(
-                        LogCheck.entries(
-                                        answering("storedEntries", List.of(entry(1, 3, 0))),
-                                        START,
-                                        1)
-                                .getDigest())
+        assertThat(check(answering("storedEntries", List.of(entry(1, 3, 0))), START, 1).getDigest())
                 .isNotEqualTo(first.getDigest());
     }
 
@@ -117,22 +112,19 @@ class LogCheckTest {
                 1);
         assertThat(reader.entries(1, 5, 1 << 20)).hasSize(5);
 
-        VerifyReplicaResponse found = LogCheck.entries(reader, START, 5);
+        VerifyReplicaResponse found = check(reader, START, 5);
         assertThat(found.getDamagedIndexesList()).containsExactly(3L);
         assertThat(found.getProblemsList()).isEmpty();
         assertThat(log.repair(lost)).isTrue();
         bucket.sync();
-        assertThat(LogCheck.entries(reader, START, 5).getDamagedIndexesList()).isEmpty();
+        assertThat(check(reader, START, 5).getDamagedIndexesList()).isEmpty();
     }
 
     @Test
     void aBrokenChainIsFoundAcrossParts() {
-        VerifyCursor after = LogCheck.entries(reader, START, 1).getCursor();
+        VerifyCursor after = check(reader, START, 1).getCursor();
         assertThat(
-                        LogCheck.entries(
-                                        answering("storedEntries", List.of(entry(3, 1, 2))),
-                                        after,
-                                        3)
+                        check(answering("storedEntries", List.of(entry(3, 1, 2))), after, 3)
                                 .getProblemsList())
                 .containsExactly(
                         "entry 3 follows entry 1",
@@ -161,5 +153,9 @@ class LogCheckTest {
             assertThat(LogCheck.watermark(reader, wrong, 3))
                     .containsExactly("the watermark " + wrong + " is not in the log");
         }
+    }
+
+    private static VerifyReplicaResponse check(LogReader from, VerifyCursor after, long lastIndex) {
+        return LogCheck.entries(from, after, lastIndex, false);
     }
 }

@@ -143,8 +143,8 @@ class WireProperties {
             ReadResponse.Builder expected = ReadResponse.newBuilder();
             Events at = stored.events();
             while (at.next()) {
-                RecordedEventWriter.write(read, 1, partition, 0, stored, at);
-                RecordedEventWriter.write(followed, 1, partition, 0, stored, at);
+                RecordedEventWriter.write(read, 1, partition, 0, stored, at, false);
+                RecordedEventWriter.write(followed, 1, partition, 0, stored, at, false);
                 NewEvent event = message.getAppends(i).getEvents(at.place());
                 expected.addEvents(expected(event, stored, at, partition));
             }

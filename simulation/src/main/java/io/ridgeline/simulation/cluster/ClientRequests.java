@@ -122,6 +122,10 @@ public final class ClientRequests {
             case AppendResult.VersionConflict _, AppendResult.EventIdConflict _ -> 15;
             case AppendResult.UnknownPartition _ -> 16;
             case AppendResult.QuorumUnavailable _ -> 17;
+            case AppendResult.QueryConflict _ -> 18;
+            case AppendResult.ConditionTooWide _ -> 19;
+            case AppendResult.PositionInvalid _ -> 20;
+            case AppendResult.UpgradeRequired _ -> 21;
         };
     }
 

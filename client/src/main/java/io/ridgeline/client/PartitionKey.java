@@ -1,0 +1,49 @@
+package io.ridgeline.client;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The events of a partition key, which have one order: the scope of a decision by query.
+/// Thread-safe. Its methods block, and throw [RidgelineException].
+///
+/// ```java
+/// QueryResult seen = client.key("university").read(enrolment);
+/// client.append("course-c1").partitionKey("university").event(subscribed)
+///         .expectNone(enrolment, seen.position()).send();
+/// ```
+///
+/// Results are held in memory. For large ones, or for another consistency, read [Source#key] with
+/// [Read#matching].
+public final class PartitionKey {
+    private final RidgelineClient client;
+    private final Source source;
+
+    PartitionKey(RidgelineClient client, String key) {
+        this.client = client;
+        this.source = Source.key(key);
+    }
+
+    /// {@return all events that match a query}
+    public QueryResult read(Query query) {
+        return read(query, Position.START);
+    }
+
+    /// {@return the events after a position that match a query}
+    ///
+    /// @param after usually the position of an earlier result
+    public QueryResult read(Query query, Position after) {
+        try (EventIterator found = client.read(source).matching(query).after(after).iterator()) {
+            List<RecordedEvent> events = new ArrayList<>();
+            found.forEachRemaining(events::add);
+            return new QueryResult(events, found.position());
+        }
+    }
+
+    /// {@return the first event, in partition order, that happened at or after a time} See
+    /// [Read#since] for its cost.
+    public Optional<RecordedEvent> firstAt(Instant time) {
+        return client.read(source).since(time).first();
+    }
+}

@@ -1,0 +1,77 @@
+package io.ridgeline.client;
+
+import io.ridgeline.client.internal.PositionCodec;
+import java.util.concurrent.CompletableFuture;
+
+/// Deletes the oldest events of a stream for good. Needs the role `trimmer`.
+///
+/// ```java
+/// client.trim("sensor-7").keepLast(1_000).send();
+/// ```
+///
+/// Reads, subscriptions and queries then omit these events, also subscribers that have not got them
+/// yet. The versions of the stream continue, and the ids of the events stay taken. Each replica
+/// frees the space later.
+///
+/// It is safe to send the same object again: it takes effect once. Not thread-safe.
+public final class Trim {
+    private final Append request;
+    private final io.ridgeline.api.v1.Trim.Builder message = io.ridgeline.api.v1.Trim.newBuilder();
+
+    Trim(RidgelineClient client, String stream) {
+        request = client.append(stream);
+        message.setStream(stream).setId(PositionCodec.encode(EventIds.next()));
+    }
+
+    /// Sets the partition key of the stream, which is the stream by default.
+    public Trim partitionKey(String key) {
+        request.partitionKey(key);
+        return this;
+    }
+
+    /// Deletes the events up to a version.
+    ///
+    /// @param version inclusive, from 0. Beyond the end, it means all events that exist when the
+    ///   trim takes effect
+    public Trim upTo(long version) {
+        message.setUpToVersion(requireNotNegative(version));
+        return this;
+    }
+
+    /// Deletes all but the newest events.
+    ///
+    /// @param count from 0
+    public Trim keepLast(long count) {
+        message.setKeepLast(requireNotNegative(count));
+        return this;
+    }
+
+    private static long requireNotNegative(long number) {
+        if (number < 0) {
+            throw new IllegalArgumentException(number + " is below 0");
+        }
+        return number;
+    }
+
+    /// Sends the trim and waits until it is on stable storage. Fails like [Append#send].
+    ///
+    /// @return the position of the trim, which other clients can pass to [Read#atLeast]
+    /// @throws IllegalStateException without [#upTo] or [#keepLast]
+    public Position send() {
+        return request().send().position();
+    }
+
+    /// Sends the trim without blocking, like [Append#sendAsync].
+    ///
+    /// @return the position of the trim
+    public CompletableFuture<Position> sendAsync() {
+        return request().sendAsync().thenApply(AppendResult::position);
+    }
+
+    private Append request() {
+        if (!message.hasUpToVersion() && !message.hasKeepLast()) {
+            throw new IllegalStateException("a trim needs upTo() or keepLast()");
+        }
+        return request.trim(message.build());
+    }
+}

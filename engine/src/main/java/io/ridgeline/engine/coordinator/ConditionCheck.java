@@ -1,0 +1,136 @@
+package io.ridgeline.engine.coordinator;
+
+import io.ridgeline.engine.AppendCondition;
+import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.ExecuteTransaction;
+import io.ridgeline.engine.Fork;
+import io.ridgeline.engine.PartitionPosition;
+import io.ridgeline.engine.QueryCondition;
+import io.ridgeline.engine.StreamCondition;
+import io.ridgeline.engine.context.ReplicaContext;
+import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.query.QueryCursor;
+import io.ridgeline.spi.event.Events;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the conditions of an append against the whole log, with its unconfirmed tail (D2).
+///
+/// Queries run on the shard's thread, so their work is limited, for each append and over time (D5).
+final class ConditionCheck {
+    /// The number of events that the queries of one append may examine.
+    private static final int EXAMINED_MAX = 10_000;
+
+    /// The number of events that every append may examine at any time.
+    private static final int EXAMINED_FREE = 256;
+
+    /// The time that a partition takes to earn one more event: 20,000 in a second.
+    private static final long NANOS_PER_EVENT = 50_000;
+
+    /// The debt beyond which no further wide search begins.
+    private static final long DEBT_NANOS_MAX = 250_000_000;
+
+    /// Small, because the first candidate usually decides.
+    private static final int FIRST_PAGE_BYTES = 4 << 10;
+
+    private static final int PAGE_BYTES = 64 << 10;
+
+    private final ReplicaLog log;
+    private final ReplicaContext context;
+
+    /// The time at which the wide searches so far are paid for.
+    private long paidAtNanos;
+
+    /// The number of events that the current append has examined.
+    private long examined;
+
+    ConditionCheck(ReplicaLog log, ReplicaContext context) {
+        this.log = log;
+        this.context = context;
+        this.paidAtNanos = context.now();
+    }
+
+    /// {@return the answer for the first condition that does not hold, or cannot be checked; null
+    /// if all hold}
+    @Nullable AppendResult check(ExecuteTransaction request) {
+        List<AppendCondition> conditions = request.conditions();
+        AppendResult result = null;
+        examined = 0;
+        for (int i = 0; i < conditions.size() && result == null; i++) {
+            result =
+                    switch (conditions.get(i)) {
+                        case StreamCondition stream -> check(stream);
+                        case QueryCondition query ->
+                                check(query, request.transaction().partitionKey());
+                    };
+        }
+        if (examined > EXAMINED_FREE && debtNanos() <= DEBT_NANOS_MAX) {
+            paidAtNanos = context.now() + debtNanos() + examined * NANOS_PER_EVENT;
+        }
+        return result;
+    }
+
+    private long debtNanos() {
+        return Math.max(0, paidAtNanos - context.now());
+    }
+
+    private @Nullable AppendResult check(StreamCondition condition) {
+        long last = log.storage().lastVersion(condition.stream());
+        return condition.expect().holdsFor(last)
+                ? null
+                : new AppendResult.VersionConflict(
+                        context.partition(), condition.stream(), condition.expect(), last);
+    }
+
+    private @Nullable AppendResult check(QueryCondition condition, String partitionKey) {
+        PartitionPosition after = condition.after();
+        if (after != null && !isInLog(after)) {
+            return new AppendResult.PositionInvalid(context.partition());
+        }
+        long lastIndex = log.lastIndex();
+        long lastSequence = log.nextSequence() - 1;
+        long examinedBefore = examined;
+        QueryCursor cursor = new QueryCursor(condition.search(partitionKey));
+        List<AppendResult> conflict = new ArrayList<>();
+        while (conflict.isEmpty() && cursor.position() < lastSequence) {
+            if (examined > EXAMINED_MAX) {
+                return new AppendResult.ConditionTooWide(context.partition(), cursor.position());
+            }
+            if (examined > EXAMINED_FREE && debtNanos() > DEBT_NANOS_MAX) {
+                return new AppendResult.Overloaded(
+                        context.partition(), "wide conditions", debtNanos());
+            }
+            cursor.read(
+                    log.storage().reader(),
+                    lastIndex,
+                    lastSequence,
+                    cursor.examined() == 0 ? FIRST_PAGE_BYTES : PAGE_BYTES,
+                    (_, event) -> {
+                        conflict.add(conflictWith(event));
+                        return false;
+                    });
+            examined = examinedBefore + cursor.examined();
+        }
+        return conflict.isEmpty() ? null : conflict.getFirst();
+    }
+
+    /// {@return whether the events up to a position are those of this log} (D3)
+    private boolean isInLog(PartitionPosition position) {
+        return position.partition().equals(context.partition())
+                && position.sequence() < log.nextSequence()
+                && position.sequence()
+                        <= Fork.lastSharedSequence(log.forks(), position.history(), log.history());
+    }
+
+    private AppendResult conflictWith(Events event) {
+        return new AppendResult.QueryConflict(
+                context.partition(),
+                log.history(),
+                event.sequence(),
+                event.id(),
+                event.stream(),
+                event.version(),
+                event.type());
+    }
+}

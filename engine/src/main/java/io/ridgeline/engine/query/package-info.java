@@ -1,0 +1,5 @@
+/// Finds the events that match a query, and hides trimmed ones, for readers and for conditions.
+@NullMarked
+package io.ridgeline.engine.query;
+
+import org.jspecify.annotations.NullMarked;
