@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -156,6 +157,11 @@ public final class Checker implements DiskObserver {
         }
         LogTree log = log(partition);
         log.onAppended(node, entry, previousHash, prefixHash);
+        if (entry.kind() == EntryKind.TRIM) {
+            configurations.onTrim(
+                    partition,
+                    Objects.requireNonNull(log.find(entry.index(), entry.epoch())).configuration);
+        }
         if (entry.kind() == EntryKind.CONFIGURATION) {
             @Nullable LogTreeEntry appended = log.find(entry.index(), entry.epoch());
             configurations.onAppended(
@@ -382,7 +388,7 @@ public final class Checker implements DiskObserver {
             }
             Entry chosen = events.transactions().get(place);
             if (!chosen.position().equals(entry.position())
-                    || chosen.checksum() != entry.checksum()) {
+                    || chosen.checksum() != entry.originalChecksum()) {
                 throw new Violation(
                         "bytes are never changed",
                         "partition %s: read %s at sequence %d, expected %s"

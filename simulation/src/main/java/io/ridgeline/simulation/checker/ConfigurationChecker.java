@@ -1,6 +1,7 @@
 package io.ridgeline.simulation.checker;
 
 import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.Role;
 import io.ridgeline.engine.SkippedEvent;
 import io.ridgeline.engine.log.Configuration;
@@ -58,6 +59,15 @@ final class ConfigurationChecker {
                                         member.node(),
                                         spoken));
             }
+        }
+    }
+
+    /// A trim is appended on some node, after a configuration.
+    void onTrim(PartitionId partition, @Nullable LogTreeConfiguration configuration) {
+        if (configuration == null || configuration.logVersion() < Protocol.TRIMS) {
+            throw new Violation(
+                    "all members can read the log",
+                    "partition %s has a trim after %s".formatted(partition, configuration));
         }
     }
 

@@ -6,9 +6,11 @@ import io.ridgeline.engine.Certainty;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Entry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An append as the client intends it: one set of events and conditions, however often it is sent.
@@ -114,6 +116,17 @@ public final class Operation {
         return conditions;
     }
 
+    /// {@return whether it is a trim}
+    public boolean isTrim() {
+        return content.isTrim();
+    }
+
+    boolean isStoredAs(Transaction stored) {
+        return isTrim() && stored.isTrim()
+                ? Trim.of(content).equals(Trim.of(stored))
+                : content.sameContent(stored);
+    }
+
     Transaction content() {
         return content;
     }
@@ -127,6 +140,11 @@ public final class Operation {
     public boolean isAcknowledged() {
         return attempts.stream()
                 .anyMatch(attempt -> attempt.result instanceof AppendResult.Appended);
+    }
+
+    /// {@return the answers of the nodes so far, including those that were lost on their way}
+    public List<AppendResult> results() {
+        return attempts.stream().flatMap(attempt -> Stream.ofNullable(attempt.result)).toList();
     }
 
     void choose(Entry entry) {

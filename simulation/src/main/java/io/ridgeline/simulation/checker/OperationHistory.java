@@ -2,6 +2,7 @@ package io.ridgeline.simulation.checker;
 
 import io.ridgeline.engine.AppendCondition;
 import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.QueryCondition;
 import io.ridgeline.engine.StreamCondition;
 import io.ridgeline.engine.StreamVersions;
 import io.ridgeline.simulation.checker.Operation.Attempt;
@@ -9,6 +10,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Entry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,6 +42,24 @@ public final class OperationHistory {
         return add(
                 new Operation(
                         operations.size(), partition, partitionKey, events, conditions, false));
+    }
+
+    /// Adds a trim.
+    public Operation add(PartitionId partition, Trim trim, UUID id) {
+        Events event = trim.toTransaction(id, 0).events();
+        event.next();
+        NewEvent request =
+                new NewEvent(
+                        id,
+                        event.stream(),
+                        event.type(),
+                        "",
+                        0,
+                        0,
+                        List.of(),
+                        event.metadata(),
+                        event.data());
+        return add(partition, trim.stream().partitionKey(), List.of(request), List.of());
     }
 
     /// Adds an operation that reuses event ids of another one for different events. The same events
@@ -75,7 +95,7 @@ public final class OperationHistory {
         @Nullable Operation meant = null;
         for (Operation operation : byFirstId.getOrDefault(first.id(), List.of())) {
             if (operation.partition().equals(entry.partition())
-                    && operation.content().sameContent(transaction)) {
+                    && operation.isStoredAs(transaction)) {
                 meant = operation;
                 break;
             }
@@ -91,6 +111,10 @@ public final class OperationHistory {
                     meant + " was refused, but is chosen at " + entry.position());
         }
         for (AppendCondition condition : meant.conditions()) {
+            if (condition instanceof QueryCondition query) {
+                new QueryModel(before).requireHolds(meant, query, entry);
+                continue;
+            }
             StreamCondition on = (StreamCondition) condition;
             long version = before.lastVersion(on.stream(), Long.MAX_VALUE);
             if (!on.expect().holdsFor(version)) {
@@ -128,6 +152,17 @@ public final class OperationHistory {
             case AppendResult.VersionConflict conflict -> {
                 conflicts++;
                 checkConflict(operation, attempt, conflict, events, chosenIndex);
+            }
+            case AppendResult.QueryConflict conflict -> {
+                conflicts++;
+                if (!new QueryModel(events)
+                        .wasFirstMatch(
+                                operation,
+                                conflict.sequence(),
+                                attempt.publishedIndex(),
+                                lastIndexWithout(operation, chosenIndex))) {
+                    throw new Violation("conflicts are true", operation + " got " + conflict);
+                }
             }
             case AppendResult.EventIdConflict conflict -> {
                 idConflicts++;
@@ -240,8 +275,7 @@ public final class OperationHistory {
         if (!hasCondition || conflict.expected().holdsFor(version)) {
             throw new Violation("conflicts are true", operation + " got " + conflict);
         }
-        @Nullable Entry own = operation.chosen();
-        long until = own == null ? chosenIndex : Math.min(chosenIndex, own.index() - 1);
+        long until = lastIndexWithout(operation, chosenIndex);
         if (attempt.publishedIndex() > until
                 || !events.hadVersion(
                         conflict.stream(), version, attempt.publishedIndex(), until)) {
@@ -250,6 +284,12 @@ public final class OperationHistory {
                     "%s was answered with %s, which was never true between index %d and %d"
                             .formatted(operation, conflict, attempt.publishedIndex(), until));
         }
+    }
+
+    /// {@return the last chosen index before an operation took effect}
+    private static long lastIndexWithout(Operation operation, long chosenIndex) {
+        @Nullable Entry own = operation.chosen();
+        return own == null ? chosenIndex : Math.min(chosenIndex, own.index() - 1);
     }
 
     private static void checkIdConflict(

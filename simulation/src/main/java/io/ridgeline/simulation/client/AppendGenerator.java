@@ -95,7 +95,10 @@ final class AppendGenerator {
     /// {@return an operation that reuses event ids of an earlier one for different events}
     Operation withReusedIds(PartitionId otherwise) {
         @Nullable Operation earlier = earlier();
-        if (earlier == null || earlier.isVariant() || earlier.partitionKey().startsWith("probe")) {
+        if (earlier == null
+                || earlier.isVariant()
+                || earlier.isTrim()
+                || earlier.partitionKey().startsWith("probe")) {
             return newOperation(otherwise);
         }
         List<NewEvent> events = new ArrayList<>(earlier.events());

@@ -11,7 +11,6 @@ import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,7 @@ public final class SimClient {
     }
 
     private void act() {
-        PartitionId partition = pick(cluster.partitions());
+        PartitionId partition = random.pick(cluster.partitions());
         int dice = random.between(0, 99);
         if (dice < 72) {
             tryAppend(appends.newOperation(partition), 0);
@@ -63,21 +62,17 @@ public final class SimClient {
         } else if (dice < 96) {
             readSession(partition);
         } else {
-            reads.readLocal(pick(cluster.replicasOf(partition)), partition);
+            reads.readLocal(random.pick(cluster.replicasOf(partition)), partition);
         }
         // Clients pipeline their requests: they do not wait for an answer before the next one.
         scheduleNext();
-    }
-
-    private <T> T pick(List<T> all) {
-        return all.get(random.between(0, all.size() - 1));
     }
 
     private SimNode nodeFor(PartitionId partition) {
         @Nullable Integer known = coordinators.get(partition);
         return known != null && random.chance(0.8)
                 ? cluster.nodes().get(known)
-                : pick(cluster.nodes());
+                : random.pick(cluster.nodes());
     }
 
     private void tryAppend(Operation operation, int tries) {
@@ -142,7 +137,7 @@ public final class SimClient {
     }
 
     private void readSession(PartitionId partition) {
-        SimNode node = pick(cluster.replicasOf(partition));
+        SimNode node = random.pick(cluster.replicasOf(partition));
         long atLeast = lastSeen.getOrDefault(partition, -1L);
         requests.readIndex(
                 node,

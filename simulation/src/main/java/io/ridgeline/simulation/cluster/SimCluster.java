@@ -8,6 +8,7 @@ import io.ridgeline.engine.MemoryShares;
 import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.Ports;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.Role;
 import io.ridgeline.engine.ShardSettings;
 import io.ridgeline.engine.Timings;
@@ -310,8 +311,9 @@ public final class SimCluster {
                         plan.adaptation(),
                         limits(),
                         timings(),
-                        node.versions());
-        checker.onStarted(incarnation, node.versions());
+                        node.versions(
+                                plan.hasQueries() ? Protocol.TRIMS - 1 : Protocol.VERSIONS.min()));
+        checker.onStarted(incarnation, settings.versions());
         dataLoss.onOpened(node, bucket);
         log(node, () -> "starts as incarnation " + incarnation);
         return new Shard(

@@ -125,9 +125,11 @@ public final class SimNode {
     }
 
     /// {@return the log versions that the installed release speaks}
-    ProtocolVersions versions() {
+    ///
+    /// @param previous the highest version of the previous release
+    ProtocolVersions versions(int previous) {
         ProtocolVersions newest = Protocol.VERSIONS;
-        return runsPreviousRelease ? new ProtocolVersions(newest.min(), newest.max() - 1) : newest;
+        return runsPreviousRelease ? new ProtocolVersions(newest.min(), previous) : newest;
     }
 
     /// {@return the shard of the running process, or null}

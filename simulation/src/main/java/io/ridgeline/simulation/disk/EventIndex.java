@@ -3,7 +3,9 @@ package io.ridgeline.simulation.disk;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventLocation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +22,10 @@ final class EventIndex {
     private final Map<IdKey, EventLocation> byId = new HashMap<>();
     private final Map<StreamKey, List<Entry>> byStream = new HashMap<>();
 
+    private boolean hasHadTrims;
+
     void add(Entry entry) {
+        hasHadTrims |= entry.kind() == EntryKind.TRIM;
         if (!entry.hasEvents()) {
             return;
         }
@@ -68,6 +73,20 @@ final class EventIndex {
 
     List<Entry> entriesOf(StreamKey stream) {
         return byStream.getOrDefault(stream, List.of());
+    }
+
+    boolean hasHadTrims() {
+        return hasHadTrims;
+    }
+
+    /// {@return the first version of a stream after the trims up to an index}
+    long firstVersion(StreamKey stream, long lastIndex) {
+        for (Entry trim : entriesOf(Trim.streamOf(stream)).reversed()) {
+            if (trim.index() <= lastIndex) {
+                return Trim.firstVersion(trim.transaction());
+            }
+        }
+        return 0;
     }
 
     long lastVersion(StreamKey stream) {

@@ -40,7 +40,7 @@ final class LogImage {
     /// {@return the hash over a log that is extended by an entry}
     static long prefixHash(long previous, Entry entry) {
         return SeededRandom.mix(
-                previous ^ SeededRandom.mix((long) entry.checksum() << 20 ^ entry.epoch()));
+                previous ^ SeededRandom.mix((long) entry.originalChecksum() << 20 ^ entry.epoch()));
     }
 
     long prefixHashAt(long index) {

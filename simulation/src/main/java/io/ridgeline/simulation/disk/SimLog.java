@@ -142,6 +142,19 @@ final class SimLog implements PartitionLog {
                 && at <= watermark.index();
     }
 
+    /// {@return an entry as the disk has it} Every second node purges trimmed events at once, and
+    /// the others never do.
+    Entry stored(Entry entry) {
+        if (bucket.node() % 2 != 0 || !index.hasHadTrims()) {
+            return entry;
+        }
+        long confirmed = Math.min(watermark.index(), durableIndex);
+        return entry.purge(event ->
+                event.version()
+                        < index.firstVersion(
+                                entry.transaction().streams().get(event.streamPlace()), confirmed));
+    }
+
     boolean isVerified() {
         return bucket.disk().isKept(DiskRule.READS_ARE_VERIFIED);
     }
@@ -256,7 +269,8 @@ final class SimLog implements PartitionLog {
             return false;
         }
         Entry known = entries.get((int) at - 1);
-        if (!known.position().equals(entry.position()) || known.checksum() != entry.checksum()) {
+        if (!known.position().equals(entry.position())
+                || known.originalChecksum() != entry.originalChecksum()) {
             return false;
         }
         damaged().remove(at);

@@ -25,7 +25,7 @@ final class SimLogReader implements LogReader {
 
     private Entry checked(Entry entry) {
         if (!log.isDamaged(entry.index())) {
-            return entry;
+            return log.stored(entry);
         }
         if (log.isVerified()) {
             throw new StorageException(

@@ -64,6 +64,12 @@ public record SimPlan(
                 || faults.stream().anyMatch(fault -> fault.kind().changesMembers());
     }
 
+    /// {@return whether some clients use queries and trims} The regression seeds are not among
+    /// these, so that they keep their schedules.
+    public boolean hasQueries() {
+        return Math.floorMod(seed, 15) == 8;
+    }
+
     /// {@return the same plan with other faults}
     public SimPlan withFaults(List<Fault> others) {
         return with(nodes, replicas, clients, appendsPerClient, faultNanos, network, others);

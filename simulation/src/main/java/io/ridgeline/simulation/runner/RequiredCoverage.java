@@ -58,6 +58,8 @@ public final class RequiredCoverage {
                     "RoleChanged.COORDINATING",
                     "answer.Appended",
                     "answer.VersionConflict",
+                    "answer.QueryConflict",
+                    "answer.UpgradeRequired",
                     "answer.EventIdConflict",
                     "answer.NotCoordinator",
                     "answer.QuorumUnavailable",

@@ -1,6 +1,7 @@
 package io.ridgeline.simulation.runner;
 
 import io.ridgeline.simulation.checker.Violation;
+import io.ridgeline.simulation.client.QueryClient;
 import io.ridgeline.simulation.client.SimClient;
 import io.ridgeline.simulation.client.Subscriber;
 import io.ridgeline.simulation.cluster.ClientRequests;
@@ -92,6 +93,10 @@ public final class Simulation {
         }
         for (int i = 0; i < plan.clients(); i++) {
             new SimClient(cluster, requests, i);
+            if (plan.hasQueries()) {
+                new QueryClient(cluster, requests, i)
+                        .start(plan.appendsPerClient(), plan.thinkNanos());
+            }
         }
         List<Subscriber> subscribers = new ArrayList<>();
         for (PartitionId partition : cluster.partitions()) {

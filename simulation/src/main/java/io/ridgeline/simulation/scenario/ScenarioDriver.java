@@ -16,6 +16,7 @@ import io.ridgeline.engine.message.PartitionMessage;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.checker.Violation;
+import io.ridgeline.simulation.client.QueryClient;
 import io.ridgeline.simulation.cluster.ClientRequests;
 import io.ridgeline.simulation.cluster.SimCluster;
 import io.ridgeline.simulation.cluster.SimNode;
@@ -95,6 +96,11 @@ public final class ScenarioDriver {
     /// {@return the cluster}
     public SimCluster cluster() {
         return cluster;
+    }
+
+    /// {@return a client for queries}
+    QueryClient queryClient() {
+        return new QueryClient(cluster, requests, 0);
     }
 
     /// {@return a node}

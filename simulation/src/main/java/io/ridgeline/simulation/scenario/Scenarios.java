@@ -15,6 +15,7 @@ public final class Scenarios {
         all.addAll(MembershipScenarios.all());
         all.addAll(RecoveryScenarios.all());
         all.addAll(RestoreScenarios.all());
+        all.addAll(QueryScenarios.all());
         return all;
     }
 

@@ -1,5 +1,6 @@
 package io.ridgeline.simulation.time;
 
+import java.util.List;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 
@@ -63,5 +64,10 @@ public final class SeededRandom implements RandomGenerator {
         long z = (value ^ value >>> 30) * 0xBF58476D1CE4E5B9L;
         z = (z ^ z >>> 27) * 0x94D049BB133111EBL;
         return z ^ z >>> 31;
+    }
+
+    /// {@return one of some elements}
+    public <T> T pick(List<T> all) {
+        return all.get(between(0, all.size() - 1));
     }
 }
