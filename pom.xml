@@ -75,6 +75,9 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
     <jmh.version>1.37</jmh.version>
+    <kurrentdb.version>1.1.0</kurrentdb.version>
+    <cloudevents.version>4.0.2</cloudevents.version>
+    <slf4j.version>2.0.17</slf4j.version>
     <jmdns.version>3.6.3</jmdns.version>
     <lit-html.version>3.3.2</lit-html.version>
     <uplot.version>1.6.30</uplot.version>

@@ -32,6 +32,23 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <!-- The sources of imports. -->
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kurrent</groupId>
+      <artifactId>kurrentdb-client</artifactId>
+      <version>${kurrentdb.version}</version>
+    </dependency>
+    <!-- Silences the client of KurrentDB, whose errors the command reports itself. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <version>${slf4j.version}</version>
+      <scope>runtime</scope>
+    </dependency>
     <!-- The charts of bench reports. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>
@@ -102,7 +119,15 @@
                     <exclude>META-INF/jandex.idx</exclude>
                     <exclude>module-info.class</exclude>
                     <exclude>META-INF/versions/*/module-info.class</exclude>
+                    <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
                     <exclude>**/*.proto</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.kurrent:kurrentdb-client</artifact>
+                  <excludes>
+                    <!-- Copies of classes that gRPC brings. -->
+                    <exclude>com/google/rpc/**</exclude>
                   </excludes>
                 </filter>
               </filters>

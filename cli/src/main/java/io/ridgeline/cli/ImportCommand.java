@@ -1,7 +1,13 @@
 package io.ridgeline.cli;
 
 import io.ridgeline.cli.json.JsonLines;
+import io.ridgeline.cli.load.AxonJdbcSource;
+import io.ridgeline.cli.load.CloudEventsSource;
+import io.ridgeline.cli.load.EventParser;
+import io.ridgeline.cli.load.EventSource;
+import io.ridgeline.cli.load.ImportCheck;
 import io.ridgeline.cli.load.Importer;
+import io.ridgeline.cli.load.KurrentDbSource;
 import io.ridgeline.cli.load.Timestamps;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
@@ -13,6 +19,7 @@ import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,16 +32,18 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "import",
-        description = "Append events from JSON, such as the output of 'read --all --json'.",
+        description = "Append events from JSON, or from another event store.",
         footer = {
             "",
+            "Without --from, the input is like the output of 'read --all --json'.",
             "An event is an object with stream, type and data, and optionally id, "
                     + "metadata, tags, timestamp, contentType, schemaId and partitionKey. Write one "
                     + "per line, or an array.",
             "An event without an id gets one from its content and the number of equal "
                     + "events before it. So importing the same input again adds only new events, "
                     + "even if it has grown.",
-            "The events of a stream keep their order."
+            "The events of a stream keep their order.",
+            "With --from, all events are read back and compared with the source. The password of a database can be in PGPASSWORD."
         })
 final class ImportCommand implements Callable<Integer> {
     private static final String STANDARD_INPUT = "-";
@@ -45,11 +54,29 @@ final class ImportCommand implements Callable<Integer> {
     @Mixin ServerOptions server = new ServerOptions();
 
     @Parameters(
-            paramLabel = "FILE|-",
+            paramLabel = "FILE|URL|-",
             arity = "0..1",
             defaultValue = STANDARD_INPUT,
-            description = "The file with the events (default: standard input).")
+            description = "The file (default: standard input), or the URL of the other store.")
     String file = STANDARD_INPUT;
+
+    @Option(
+            names = "--from",
+            paramLabel = "KIND",
+            description = "The kind of source: axon-jdbc, kurrentdb or cloudevents.")
+    @Nullable String from;
+
+    @Option(
+            names = "--table",
+            paramLabel = "NAME",
+            description = "For axon-jdbc: the table of events (${DEFAULT-VALUE}).")
+    String table = "domain_event_entry";
+
+    @Option(
+            names = "--context",
+            paramLabel = "NAME",
+            description = "For axon-jdbc: the context of the application (${DEFAULT-VALUE}).")
+    String context = "axon";
 
     @Option(
             names = "--batch",
@@ -81,13 +108,43 @@ final class ImportCommand implements Callable<Integer> {
                     "--batch must be a number from 1 to " + Importer.BATCH_MAX + ": " + batch);
         }
         Timestamps timestamps = timestamps();
-        boolean standardInput = file.equals(STANDARD_INPUT);
-        Path path = standardInput ? null : Path.of(file);
-        try (InputStream in =
-                path == null ? ridgeline.terminal().in() : Files.newInputStream(path)) {
-            run(in, path, timestamps);
+        if (context.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--context must not be empty");
+        }
+        String fileName = file.equals(STANDARD_INPUT) ? "standard input" : file;
+        // Messages do not name a URL, which may contain a password.
+        switch (from) {
+            case null -> run(new EventParser(openFile(), timestamps), fileName, fileSize());
+            case "cloudevents" -> run(new CloudEventsSource(openFile()), fileName, fileSize());
+            case "axon-jdbc" ->
+                    run(
+                            new AxonJdbcSource(
+                                    file,
+                                    ridgeline.terminal().environment("PGPASSWORD", ""),
+                                    table,
+                                    context),
+                            table,
+                            -1);
+            case "kurrentdb" -> run(new KurrentDbSource(file), "KurrentDB", -1);
+            default ->
+                    throw new ParameterException(
+                            spec.commandLine(),
+                            "--from must be axon-jdbc, kurrentdb or cloudevents: '" + from + "'");
         }
         return 0;
+    }
+
+    private InputStream openFile() throws IOException {
+        return file.equals(STANDARD_INPUT)
+                ? ridgeline.terminal().in()
+                : Files.newInputStream(Path.of(file));
+    }
+
+    /// {@return the size in bytes; -1 if it is not known}
+    private long fileSize() throws IOException {
+        return file.equals(STANDARD_INPUT) || !Files.isRegularFile(Path.of(file))
+                ? -1
+                : Files.size(Path.of(file));
     }
 
     private Timestamps timestamps() {
@@ -112,45 +169,49 @@ final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private void run(InputStream in, @Nullable Path path, Timestamps timestamps)
-            throws IOException {
+    private void run(EventSource source, String name, long size) throws IOException {
         Terminal terminal = ridgeline.terminal();
-        long size = path == null || !Files.isRegularFile(path) ? -1 : Files.size(path);
+
         Progress progress = new Progress(terminal, !common.json);
         long started = System.nanoTime();
         Importer.Result result;
-        try (RidgelineClient client = server.connect(terminal)) {
-            Importer[] self = new Importer[1];
-            self[0] =
-                    new Importer(
-                            client,
-                            path == null ? "standard input" : file,
-                            batch,
-                            timestamps,
-                            () ->
-                                    progress.show(
-                                            size <= 0 ? -1 : (double) self[0].takenBytes() / size,
-                                            self[0].events(),
-                                            "events"));
-            result = self[0].run(in);
+        ImportCheck check;
+        try (source;
+                RidgelineClient client = server.connect(terminal)) {
+            check = from == null ? null : new ImportCheck(client);
+            LongConsumer show =
+                    events ->
+                            progress.show(
+                                    size <= 0 ? -1 : (double) source.takenBytes() / size,
+                                    events,
+                                    "events");
+            result = new Importer(client, name, batch, source, check, show).run();
         } finally {
             progress.end();
         }
-        print(result, (System.nanoTime() - started) / 1e9, terminal);
+        print(result, check, (System.nanoTime() - started) / 1e9, terminal);
     }
 
-    private void print(Importer.Result result, double seconds, Terminal terminal) {
+    private void print(
+            Importer.Result result,
+            @Nullable ImportCheck check,
+            double seconds,
+            Terminal terminal) {
         if (common.json) {
-            Map<String, Number> numbers = new LinkedHashMap<>();
-            numbers.put("events", result.events());
-            numbers.put("transactions", result.transactions());
-            numbers.put("duplicates", result.duplicates());
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("events", result.events());
+            fields.put("transactions", result.transactions());
+            fields.put("duplicates", result.duplicates());
             if (result.skipped() > 0) {
-                numbers.put("skipped", result.skipped());
+                fields.put("skipped", result.skipped());
             }
-            numbers.put("seconds", Math.round(seconds * 1_000) / 1_000.0);
+            if (check != null) {
+                fields.put("verified", check.events());
+                fields.put("checksum", check.checksum());
+            }
+            fields.put("seconds", Math.round(seconds * 1_000) / 1_000.0);
             JsonLines lines = new JsonLines(terminal.out());
-            lines.fields(numbers);
+            lines.fields(fields);
             lines.flush();
             return;
         }
@@ -170,5 +231,12 @@ final class ImportCommand implements Callable<Integer> {
                                                 result.transactions(),
                                                 seconds,
                                                 result.events() / seconds)));
+        if (check != null) {
+            terminal.line(
+                    style.good("verified: ")
+                            + "%,d of %,d events are equal in the source and the cluster"
+                                    .formatted(check.events(), result.events())
+                            + style.dim("  SHA-256 " + check.checksum()));
+        }
     }
 }

@@ -2,7 +2,9 @@ package io.ridgeline.client;
 
 import io.ridgeline.client.internal.Utf8;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -175,7 +177,13 @@ public final class EventData {
         return metadata;
     }
 
-    /// {@return the time at which the event happened; null to use the server's time}
+    /// {@return the time at which the event happened; null to use the server's time} {@return the
+    /// time at which the event happened; empty if the server sets it}
+    public Optional<Instant> created() {
+        return Optional.ofNullable(createdMicros)
+                .map(micros -> Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
+    }
+
     @Nullable Long createdMicros() {
         return createdMicros;
     }

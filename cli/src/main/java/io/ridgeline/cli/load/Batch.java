@@ -69,11 +69,11 @@ final class Batch {
     }
 
     /// {@return the numbers of the lines, for messages}
-    String describe() {
+    String describe(String unit) {
         long first = lines.getFirst().number();
         long last = lines.getLast().number();
         return first == last
-                ? "line " + first
-                : lines.size() + " of the lines " + first + " to " + last;
+                ? unit + " " + first
+                : lines.size() + " of the " + unit + "s " + first + " to " + last;
     }
 }

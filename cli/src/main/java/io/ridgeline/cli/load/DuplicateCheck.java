@@ -30,7 +30,7 @@ record DuplicateCheck(InputEvent line, State state) {
         }
         return found.stream().equals(line.stream())
                 && found.type().equals(event.type())
-                && found.contentType().equals(event.contentType())
+                && found.contentType().equals(InputEvent.storedContentType(event.contentType()))
                 && found.data().equals(ByteBuffer.wrap(event.data()))
                 && found.metadata().equals(ByteBuffer.wrap(event.metadata()))
                 && found.schemaId() == event.schemaId()

@@ -8,7 +8,6 @@ import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,10 +19,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Imports events from JSON, with many transactions in flight. Events with the same partition key
-/// keep their order and share transactions. The grouping depends only on the input.
+/// Imports events, with many transactions in flight. Events with the same partition key keep their
+/// order and share transactions. The grouping depends only on the input.
 ///
 /// Skips events that already exist with the same id and content, even if an earlier import grouped
 /// them differently.
@@ -42,14 +42,20 @@ public final class Importer {
     private final RidgelineClient client;
     private final String name;
     private final int batchEvents;
-    private final Timestamps timestamps;
-    private final Runnable look;
+    private final EventSource source;
+    private final @Nullable ImportCheck check;
+
+    /// The events that were added since the last check.
+    private final List<InputEvent> unchecked = new ArrayList<>();
+
+    private long uncheckedBytes;
+    private final LongConsumer look;
     private final SequencedMap<String, Batch> open = new LinkedHashMap<>();
     private final Map<Append, Batch> underWay = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable String> failedLines = new AtomicReference<>();
     private final AtomicLong duplicates = new AtomicLong();
     private final AtomicLong events = new AtomicLong();
-    private volatile long takenBytes;
+
     private long transactions;
     private long skipped;
     private int openEvents;
@@ -67,58 +73,50 @@ public final class Importer {
     ///
     /// @param name the name of the input, for messages
     /// @param batchEvents the maximum number of events per transaction
-    /// @param timestamps parses the timestamps of events
-    /// @param look called at intervals to show the progress
+    /// @param check reads the events back; null to trust the acknowledgements
+    /// @param look gets the number of events at intervals, to show the progress
     public Importer(
             RidgelineClient client,
             String name,
             int batchEvents,
-            Timestamps timestamps,
-            Runnable look) {
+            EventSource source,
+            @Nullable ImportCheck check,
+            LongConsumer look) {
         this.client = client;
         this.name = name;
         this.batchEvents = batchEvents;
-        this.timestamps = timestamps;
+        this.source = source;
+        this.check = check;
         this.look = look;
-    }
-
-    /// {@return the number of events read so far}
-    public long events() {
-        return events.get();
-    }
-
-    /// {@return the number of bytes read so far}
-    public long takenBytes() {
-        return takenBytes;
     }
 
     /// Imports all events.
     ///
     /// @throws UserError for an invalid line, or one that the server refuses; earlier lines may
     ///   have been imported, and are skipped when the import is repeated
-    public Result run(InputStream in) throws IOException {
+    public Result run() throws IOException {
         Appender appender = client.appender(IN_FLIGHT_MAX, this::recover);
         try {
-            EventParser parser = new EventParser(in, timestamps);
-            for (InputEvent line = parser.next(); line != null; line = parser.next()) {
+            for (InputEvent line = source.next(); line != null; line = source.next()) {
                 if (line.event().type().equals(SKIPPED_TYPE)) {
                     skipped++;
                 } else {
                     add(appender, line);
                 }
-                takenBytes = parser.takenBytes();
+                if (unchecked.size() >= OPEN_EVENTS_MAX || uncheckedBytes >= OPEN_BYTES_MAX) {
+                    finishPart(appender);
+                }
                 if (events.get() % EVENTS_PER_LOOK == 0) {
-                    look.run();
+                    look.accept(events.get());
                 }
             }
-            sendAll(appender);
-            appender.flush();
+            finishPart(appender);
             return new Result(events.get(), transactions, duplicates.get(), skipped);
         } catch (InputException e) {
             throw new UserError(
                     "INVALID_INPUT",
-                    name + ", line " + e.line() + ": " + e.getMessage(),
-                    Map.of("file", name, "line", e.line()));
+                    name + ", " + source.unit() + " " + e.line() + ": " + e.getMessage(),
+                    Map.of("file", name, source.unit(), e.line()));
         } catch (RidgelineException e) {
             String where = failedLines.get();
             Map<String, Object> details = new TreeMap<>(e.details());
@@ -131,7 +129,27 @@ public final class Importer {
         }
     }
 
+    /// Waits until the events so far are stored, and checks them.
+    private void finishPart(Appender appender) {
+        sendAll(appender);
+        appender.flush();
+        InputEvent wrong = check == null ? null : check.firstMismatch(unchecked);
+        if (wrong != null) {
+            throw new UserError(
+                    "IMPORT_MISMATCH",
+                    "%s, %s %d: event %s is missing or different in the cluster; it may have been trimmed or skipped since an earlier import"
+                            .formatted(name, source.unit(), wrong.number(), wrong.event().id()),
+                    Map.of("file", name, source.unit(), wrong.number()));
+        }
+        unchecked.clear();
+        uncheckedBytes = 0;
+    }
+
     private void add(Appender appender, InputEvent line) {
+        if (check != null) {
+            unchecked.add(line);
+            uncheckedBytes += Batch.size(line);
+        }
         Batch batch = open.get(line.partitionKey());
         if (batch != null && (batch.isFull(batchEvents, line) || batch.has(line.event().id()))) {
             open.remove(line.partitionKey());
@@ -223,7 +241,7 @@ public final class Importer {
     private CompletionStage<List<Append>> giveUp(
             @Nullable Batch batch, RidgelineException failure) {
         if (batch != null) {
-            failedLines.compareAndSet(null, batch.describe());
+            failedLines.compareAndSet(null, batch.describe(source.unit()));
         }
         return CompletableFuture.failedStage(failure);
     }

@@ -1,0 +1,169 @@
+package io.ridgeline.cli.load;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.io.JsonEOFException;
+import io.ridgeline.cli.json.JsonText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/// Reads events from JSON: one object per line, objects over several lines, or one array. Invalid
+/// input causes an [InputException].
+abstract class JsonSource implements EventSource {
+    /// The nesting of an event: its object, and the array around it.
+    private static final int LEVELS_AROUND_DATA = 2;
+
+    private static final JsonFactory FACTORY = JsonText.factory(LEVELS_AROUND_DATA);
+
+    private final TextReader text;
+    final JsonParser parser;
+    private boolean started;
+    private boolean inArray;
+
+    /// The first line of the current event; 0 between events.
+    private long line;
+
+    JsonSource(InputStream in) throws IOException {
+        this.text = new TextReader(in);
+        this.parser = FACTORY.createParser(text);
+    }
+
+    /// Takes a field of the current object. The parser is at its value.
+    abstract void field(String name) throws IOException;
+
+    /// {@return the event with the fields since the last call}
+    abstract InputEvent event() throws IOException;
+
+    final long line() {
+        return line;
+    }
+
+    @Override
+    public final String unit() {
+        return "line";
+    }
+
+    @Override
+    public final void close() throws IOException {
+        parser.close();
+    }
+
+    @Override
+    public final long takenBytes() {
+        return text.takenBytes();
+    }
+
+    @Override
+    public final @Nullable InputEvent next() throws IOException {
+        line = 0;
+        try {
+            JsonToken token = parser.nextToken();
+            if (token == JsonToken.START_ARRAY && !started) {
+                inArray = true;
+                token = parser.nextToken();
+            }
+            started = true;
+            if (token == JsonToken.END_ARRAY) {
+                token = parser.nextToken();
+                if (token != null) {
+                    throw new InputException(
+                            lineOfToken(), "there is text after the array of events");
+                }
+            }
+            if (token == null) {
+                return null;
+            }
+            line = lineOfToken();
+            if (token != JsonToken.START_OBJECT) {
+                throw wrong(
+                        "not an event, which is an object such as {\"stream\":\"s\",\"type\":\"T\"}");
+            }
+
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                String name = parser.currentName();
+                parser.nextToken();
+                field(name);
+            }
+            text.release(parser.currentLocation().getCharOffset());
+            return event();
+        } catch (JsonProcessingException e) {
+            throw malformed(e);
+        }
+    }
+
+    private long lineOfToken() {
+        return parser.currentTokenLocation().getLineNr();
+    }
+
+    final InputException wrong(String message) {
+        return new InputException(line, message);
+    }
+
+    /// Explains an error of the JSON library.
+    private InputException malformed(JsonProcessingException e) {
+        if (e instanceof StreamConstraintsException) {
+            return new InputException(
+                    Math.max(line, 1), "JSON is nested too deeply: give the data as dataText");
+        } else if (e instanceof JsonEOFException) {
+            return line == 0
+                    ? new InputException(
+                            text.line(),
+                            inArray
+                                    ? "the array of events does not end: the input may be cut off"
+                                    : "not JSON: the input may be cut off")
+                    : wrong("the event does not end: the input may be cut off");
+        }
+        JsonLocation at = e.getLocation();
+        long errorLine = at == null ? text.line() : at.getLineNr();
+        int column = at == null ? 1 : at.getColumnNr();
+        boolean isLater = line > 0 && line != errorLine;
+        return new InputException(
+                line == 0 ? errorLine : line,
+                "not valid JSON near character "
+                        + column
+                        + (isLater ? " of line " + errorLine + ": a line may be cut off, or" : ":")
+                        + " names and strings need double quotes, and a line break in a string is"
+                        + " written as \\n");
+    }
+
+    final String string(String name) throws IOException {
+        if (parser.currentToken() != JsonToken.VALUE_STRING) {
+            throw wrong(name + " is not a string: put it in double quotes");
+        }
+        return unicode(parser.getText());
+    }
+
+    /// JSON can contain an unpaired surrogate, which UTF-8 cannot represent.
+    final String unicode(String value) {
+        for (int at = 0; at < value.length(); ) {
+            int point = value.codePointAt(at);
+            if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+                throw wrong("half a surrogate pair is not valid UTF-8");
+            }
+            at += Character.charCount(point);
+        }
+        return value;
+    }
+
+    /// Returns the value as it is written, so that numbers are not rounded.
+    final String raw() throws IOException {
+        long from = parser.currentTokenLocation().getCharOffset();
+        parser.skipChildren();
+        parser.finishToken();
+        return text.text(from, parser.currentLocation().getCharOffset());
+    }
+
+    final byte[] base64(String name) throws IOException {
+        try {
+            return Base64.getDecoder().decode(string(name));
+        } catch (IllegalArgumentException e) {
+            throw wrong(name + " is not Base64 (RFC 4648, with padding)");
+        }
+    }
+}
