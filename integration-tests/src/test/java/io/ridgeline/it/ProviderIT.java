@@ -95,7 +95,7 @@ class ProviderIT {
                 }
 
                 public int spiMajor() {
-                    return 1;
+                    return 2;
                 }
 
                 public List<ConfigKey> keys() {
@@ -126,7 +126,7 @@ class ProviderIT {
 
     @Test
     void isSelectedByConfigurationAndSeesOnlyTheSpi() throws IOException {
-        install(1);
+        install(2);
         try (Node node =
                 launcher()
                         .with("ridgeline.quorum.type", "every-replica")
@@ -141,7 +141,7 @@ class ProviderIT {
 
     @Test
     void isNotUsedUnlessItIsSelected() throws IOException {
-        install(1);
+        install(2);
         try (Node node = launcher().start()) {
             assertThat(node.data().resolve("every-replica")).doesNotExist();
         }
@@ -158,7 +158,7 @@ class ProviderIT {
 
     @Test
     void thatDoesNotExistIsRefusedWithTheAvailableOnes() throws IOException {
-        install(1);
+        install(2);
         Outcome refused =
                 launcher().with("ridgeline.quorum.type", "every-replika").startExpectingFailure();
         assertThat(refused.exit()).isEqualTo(1);
@@ -168,7 +168,7 @@ class ProviderIT {
 
     @Test
     void withAMisspelledKeyIsRefusedWithTheNearestKey() throws IOException {
-        install(1);
+        install(2);
         Outcome refused =
                 launcher()
                         .with("ridgeline.quorum.type", "every-replica")
@@ -182,7 +182,7 @@ class ProviderIT {
 
     @Test
     void whoseStartHangsEndsTheNode() throws IOException {
-        install(1);
+        install(2);
         Outcome refused =
                 launcher()
                         .with("ridgeline.storage.type", "stuck")
@@ -197,7 +197,7 @@ class ProviderIT {
 
     @Test
     void thatFailsInACommandIsNamed() throws IOException {
-        install(1);
+        install(2);
         Outcome failed = ridgeline("storage", "verify", "-Dridgeline.storage.type=stuck").run();
         assertThat(failed.exit()).isEqualTo(1);
         assertThat(errorLines(failed))
@@ -209,7 +209,7 @@ class ProviderIT {
 
     @Test
     void isListedWithItsVersionOriginAndWhetherItIsActive() throws IOException {
-        install(1);
+        install(2);
         Outcome listed =
                 ridgeline("providers", "-Dridgeline.quorum.type=every-replica", "--json").run();
         assertThat(listed.exit()).as("%s", listed).isZero();
@@ -255,7 +255,7 @@ class ProviderIT {
     @Test
     void isRefusedByANativeExecutable() throws IOException {
         assumeTrue(TestEnvironment.isNative());
-        compile(1);
+        compile(2);
         Outcome refused = launcher().startExpectingFailure();
         assertThat(refused.exit()).isEqualTo(1);
         assertThat(refused.error().get("message").asText())

@@ -17,7 +17,7 @@ public final class AllReplicasProvider implements QuorumPolicyProvider {
 
     @Override
     public int spiMajor() {
-        return 1;
+        return 2;
     }
 
     @Override

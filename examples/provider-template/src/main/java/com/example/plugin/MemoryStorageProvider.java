@@ -18,7 +18,7 @@ public final class MemoryStorageProvider implements EventStorageProvider {
 
     @Override
     public int spiMajor() {
-        return 1;
+        return 2;
     }
 
     @Override

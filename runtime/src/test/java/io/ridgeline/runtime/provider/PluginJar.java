@@ -25,7 +25,7 @@ final class PluginJar {
     private String constructor = "";
     private String create = "";
     private String version = "1";
-    private int spiMajor = 1;
+    private int spiMajor = 2;
 
     PluginJar(Path jar, String id) {
         this.jar = jar;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests the queries: by each key, in both directions, within bounds, and while the writer appends.
 public abstract sealed class StorageReadContract extends StorageLogContract
-        permits EventStorageContract {
+        permits StorageSearchContract {
     private static final int MANY = 3000;
     private static final StreamKey S = new StreamKey("s", "s");
 

@@ -247,7 +247,10 @@ public final class Events {
                         PURGED.length);
     }
 
-    /// {@return tags, metadata, data and extension, which are adjacent and have a single encoding}
+    /// {@return the number of bytes by which a purge would shorten the content of the event}
+public int purgeableBytes() { return Math.max(0, end - contentOffset - PURGED.length - DIGEST_BYTES); }
+
+/// {@return tags, metadata, data and extension, which are adjacent and have a single encoding}
     private ByteBuffer content() {
         return ByteBuffer.wrap(bytes, contentOffset, end - contentOffset);
     }
@@ -270,7 +273,7 @@ public final class Events {
     void write(ByteWriter out, boolean purge) {
         int start = out.beginSized();
         out.raw(ByteBuffer.wrap(bytes, idOffset, contentOffset - idOffset));
-        if (purge && end - contentOffset > PURGED.length + DIGEST_BYTES) {
+        if (purge && purgeableBytes() > 0) {
             out.raw(ByteBuffer.wrap(PURGED));
             out.raw(digest());
         } else {

@@ -26,7 +26,7 @@ public final class FixedQuorumProvider implements QuorumPolicyProvider {
 
     @Override
     public int spiMajor() {
-        return 1;
+        return 2;
     }
 
     @Override

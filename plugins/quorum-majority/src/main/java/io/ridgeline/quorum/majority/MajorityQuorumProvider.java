@@ -21,7 +21,7 @@ public final class MajorityQuorumProvider implements QuorumPolicyProvider {
 
     @Override
     public int spiMajor() {
-        return 1;
+        return 2;
     }
 
     @Override

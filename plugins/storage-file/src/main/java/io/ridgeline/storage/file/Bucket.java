@@ -1,5 +1,7 @@
 package io.ridgeline.storage.file;
 
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.LogBucket;
@@ -47,7 +49,7 @@ final class Bucket implements LogBucket {
     private final LogWriter writer;
     private final BucketIndex index;
     private final IndexCompactor compactor;
-    private final SegmentCompactor segmentCompactor;
+    private final TrimmedSpace trimmedSpace; private final SegmentCompactor segmentCompactor;
     private final Maintenance maintenance;
     private final Watermarks watermarks;
     private final NavigableMap<PartitionId, Log> logs = new TreeMap<>();
@@ -61,7 +63,7 @@ final class Bucket implements LogBucket {
     /// Whether a log was removed or formatted since the last sync.
     private boolean hasDroppedLog;
 
-    private int nextLogId = 1;
+    private int nextLogId = 1; private boolean hasTrimmedFormat;
     private @Nullable String failure;
     private volatile boolean closed;
 
@@ -111,8 +113,8 @@ final class Bucket implements LogBucket {
                         () -> syncedEnd,
                         entries::repairs,
                         spareTables);
-        this.segmentCompactor =
-                new SegmentCompactor(folder, segments, () -> Location.segment(syncedEnd));
+        this.trimmedSpace = new TrimmedSpace(folder); this.segmentCompactor =
+                new SegmentCompactor(folder, segments, trimmedSpace, () -> Location.segment(syncedEnd));
         this.maintenance = new Maintenance(folder, preallocator, compactor, segmentCompactor);
         this.watermarks = new Watermarks(folder.disk(), folder.path(), watermarkChange);
         reserveLogIds(manifest.dropped().ids().length());
@@ -165,12 +167,18 @@ final class Bucket implements LogBucket {
         }
     }
 
-    /// Adds a record of a client to the log. The disk reserve stays free.
-    ///
-    /// @return the location of the record
-    long putClientRecord(Log log, ByteBuffer record) {
-        return put(log, record, false, true);
-    }
+    /// Adds an entry of a client to the log. The disk reserve stays free.
+///
+/// @return the location of the record
+long putClientEntry(Log log, Entry entry) {
+if (!hasTrimmedFormat && (entry.kind() == EntryKind.TRIM || entry.isPurged())) {
+try { FileStorage.raiseFormat(folder.disk(), FileStorage.TRIMMED_FORMAT_VERSION); }
+catch (Disk.FullException e) { throw FileStorage.failed("cannot raise the format version", e); }
+catch (IOException e) { throw fail(e); }
+hasTrimmedFormat = true;
+}
+return put(log, entry.encoded(), false, true);
+}
 
     /// Adds a record to the log. It may use the disk reserve.
     ///
@@ -313,9 +321,9 @@ final class Bucket implements LogBucket {
         index.synced();
         entries.synced();
         if (hasDroppedLog) {
-            hasDroppedLog = false;
+            hasDroppedLog = false; trimmedSpace.drop(unusedLogIds());
             segmentCompactor.drop(unusedLogIds());
-        }
+        } maintenance.limitIndexMemory();
     }
 
     @Override
@@ -346,7 +354,10 @@ final class Bucket implements LogBucket {
         saveWatermarks(true);
     }
 
-    void watermarkChanged() {
+    /// Lets the background free the space of a log's trimmed events.
+void allowPurge(TrimmedLog log) { trimmedSpace.update(log); }
+
+void watermarkChanged() {
         watermarks.changed();
     }
 
@@ -421,7 +432,7 @@ final class Bucket implements LogBucket {
 
     /// {@return whether the index should be flushed before more of the log is read}
     boolean isIndexFull() {
-        return index.bufferedEvents() >= options.indexEvents();
+        return index.bufferedPostings() >= options.indexEvents();
     }
 
     /// Flushes the index while its log is being read.

@@ -52,7 +52,9 @@ final class EntryReader {
         unwritten.clear();
     }
 
-    List<EntryLocation> repairs() {
+    boolean isRepaired(long entryRef) { return repairs.containsKey(entryRef); }
+
+List<EntryLocation> repairs() {
         return List.copyOf(repairs.values());
     }
 
@@ -182,11 +184,10 @@ final class EntryReader {
         }
         try {
             Entry entry = Entry.decode(bytes.slice(offset, length));
-            return entry.index() == index
-                            && (partition == null || entry.partition().equals(partition))
-                            && entry.lengthBytes() == length
-                    ? entry
-                    : null;
+            if (entry.index() != index || (partition != null && !entry.partition().equals(partition))) { return null; }
+if (entry.lengthBytes() == length) { return entry; }
+// Purged after it was indexed. A copy does not keep the padding after it in memory.
+return entry.isPurged() ? Entry.decode(ByteBuffer.allocate(entry.lengthBytes()).put(entry.encoded()).flip()) : null;
         } catch (MalformedDataException e) {
             return null;
         }

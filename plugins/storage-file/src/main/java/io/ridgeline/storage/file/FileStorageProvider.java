@@ -32,7 +32,7 @@ public final class FileStorageProvider implements EventStorageProvider {
 
     @Override
     public int spiMajor() {
-        return 1;
+        return 2;
     }
 
     @Override

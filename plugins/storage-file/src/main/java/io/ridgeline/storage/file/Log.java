@@ -1,5 +1,6 @@
 package io.ridgeline.storage.file;
 
+import java.util.function.Function;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -132,7 +133,7 @@ final class Log implements PartitionLog {
         }
         long location =
                 isTransaction
-                        ? bucket.putClientRecord(this, entry.encoded())
+                        ? bucket.putClientEntry(this, entry)
                         : bucket.put(this, entry.encoded(), false);
         applyEntry(entry, location);
     }
@@ -254,7 +255,7 @@ final class Log implements PartitionLog {
                 || !reader.canRepair(entry)) {
             return false;
         }
-        long location = bucket.putClientRecord(this, entry.encoded());
+        long location = bucket.putClientEntry(this, entry);
         applyRepair(entry, location);
         return true;
     }
@@ -313,7 +314,20 @@ final class Log implements PartitionLog {
         return sharedReader;
     }
 
-    // Recovery.
+    /// Notes that a watermark is on disk.
+void watermarkSaved(long lastIndex) {
+if (index.mayHaveTrims()) { bucket.allowPurge(new TrimmedLog(this, logId(), storageId, lastIndex)); }
+}
+
+/// Runs a query unless the log was formatted or removed. Any thread may call it.
+<T> T read(int expectedLogId, Function<FileLogReader, T> query) {
+return sharedReader.query(() -> {
+if (logId() != expectedLogId) { throw new StorageException(StorageException.Kind.REMOVED, "partition " + partition + " was formatted"); }
+return query.apply(reader);
+});
+}
+
+// Recovery.
 
     /// Begins with the entries that are in sorted runs. They are confirmed.
     void loadRuns(LogPosition savedWatermark) {
@@ -433,9 +447,7 @@ final class Log implements PartitionLog {
         for (long missing = nextMissing(0); missing >= 0; missing = nextMissing(missing + 1)) {
             damage.add(missing);
         }
-        durable = last;
-        updateFlushLimit();
-    }
+        durable = last; updateFlushLimit(); watermarkSaved(watermark.index()); }
 
     // Placeholders for lost entries.
 

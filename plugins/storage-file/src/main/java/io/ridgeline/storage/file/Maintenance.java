@@ -1,5 +1,6 @@
 package io.ridgeline.storage.file;
 
+import java.util.concurrent.locks.ReentrantLock;
 import io.ridgeline.storage.file.disk.ChecksummedFile;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.index.DamagedIndexException;
@@ -25,7 +26,11 @@ final class Maintenance implements AutoCloseable {
     private final SegmentPreallocator preallocator;
     private final IndexCompactor compactor;
     private final SegmentCompactor segmentCompactor;
-    private volatile long retryAt;
+    
+/// Guards the index compactor. Fair, so that the owner waits for one step at most.
+private final ReentrantLock indexLock = new ReentrantLock(true);
+
+private volatile long retryAt;
     private volatile boolean isWaiting;
     private volatile boolean closed;
     private volatile boolean isIndexDamaged;
@@ -109,22 +114,31 @@ final class Maintenance implements AutoCloseable {
         return hasWorked;
     }
 
-    private boolean prepareWrites() {
-        try {
-            return preallocator.step() || (!isIndexDamaged && compactor.step());
-        } catch (IOException e) {
-            // Usually the disk is full. Until there is space, allocated segments and the index in
-            // memory suffice.
-            compactor.abandonMerge();
-            isWaiting = true;
-            retryAt = disk.nanoTime() + RETRY_NANOS;
-            return false;
-        } catch (DamagedIndexException e) {
-            compactor.abandonMerge();
-            indexIsDamaged();
-            return false;
-        }
-    }
+    /// Flushes the index in the owner's thread if the background cannot keep up. This backpressure limits the memory that events with many tags take.
+void limitIndexMemory() {
+if (compactor.isFlushOverdue() && !isPaused()) { compactIndex(); }
+}
+
+private boolean prepareWrites() {
+try { return preallocator.step() || compactIndex(); }
+catch (IOException e) { pause(); return false; }
+}
+
+private boolean compactIndex() {
+indexLock.lock();
+try { return !isIndexDamaged && compactor.step(); }
+catch (IOException e) { pause(); return false; }
+catch (DamagedIndexException e) { compactor.abandonMerge(); indexIsDamaged(); return false; }
+finally { indexLock.unlock(); }
+}
+
+/// Waits after a failure. Usually the disk is full. Until there is space, allocated segments and the index in memory suffice.
+private void pause() {
+indexLock.lock();
+try { compactor.abandonMerge(); } finally { indexLock.unlock(); }
+retryAt = disk.nanoTime() + RETRY_NANOS;
+isWaiting = true;
+}
 
     /// Lets the next start rebuild the index. Any thread may call it.
     void indexIsDamaged() {

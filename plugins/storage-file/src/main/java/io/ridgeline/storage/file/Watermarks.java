@@ -89,6 +89,6 @@ final class Watermarks {
             }
         }
         ChecksummedFile.overwrite(disk, folder, NAMES[(int) (change % 2)], content.flip());
-        isChanged = isBehind;
+        isChanged = isBehind; logs.forEach(log -> log.watermarkSaved(Math.min(log.watermark().index(), log.durable().index())));
     }
 }

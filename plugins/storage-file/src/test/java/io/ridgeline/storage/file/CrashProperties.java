@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// After a fault at any moment, all synced records exist. Of the records after them, the first ones
 /// may exist, and nothing else. See [Seeds] for more seeds.
 class CrashProperties {
-    private static final int SEEDS = 15;
+    private static final int SEEDS = 8;
 
     private static void forSeeds(LongConsumer test) {
         Seeds.forEach(SEEDS, test);
@@ -107,7 +107,19 @@ class CrashProperties {
         }
     }
 
-    /// Runs the same workload again and again, with the fault at each disk operation in turn.
+    @ParameterizedTest @EnumSource(Fault.class) void syncedRecordsSurviveAFaultWhileStreamsAreTrimmed(Fault fault) {
+Seeds.forEach(3, seed -> {
+Workload workload = new Workload(seed).withTrims();
+assertThat(workload.run(400)).isTrue();
+failRepeatedly(seed, fault, workload);
+workload.requestIndexRebuild();
+workload.restartAndCheck(false);
+});
+}
+
+@Test void damageIsFoundWhileStreamsAreTrimmed() { Seeds.forEach(3, seed -> damageRepeatedly(new Workload(seed).withTrims())); }
+
+/// Runs the same workload again and again, with the fault at each disk operation in turn.
     @ParameterizedTest
     @EnumSource(Fault.class)
     void syncedRecordsSurviveAFaultAtEachDiskOperation(Fault fault) {

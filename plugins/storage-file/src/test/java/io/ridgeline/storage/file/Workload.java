@@ -2,6 +2,12 @@ package io.ridgeline.storage.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Query;
+import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.tck.SearchResult;
+import io.ridgeline.spi.event.Tag;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -78,7 +84,7 @@ final class Workload {
     private boolean hasDamage;
     private boolean wasRecoveryInterrupted;
     private int payloadMax = 60;
-    private boolean hasRemovals;
+    private boolean hasRemovals; private boolean hasTrims;
 
     Workload(long seed) {
         this(seed, -1, SimulatedDisk.Fault.ERROR);
@@ -119,7 +125,10 @@ final class Workload {
         return withLargeEvents();
     }
 
-    /// Removes the log of a partition.
+    /// Adds tags to events, and trims streams from time to time.
+Workload withTrims() { hasTrims = true; return withRemovals(); }
+
+/// Removes the log of a partition.
     void remove(PartitionId partition) {
         Model model = known(partition);
         // The removal may be durable although it fails.
@@ -260,6 +269,10 @@ final class Workload {
 
     private void append(PartitionLog log, PartitionId partition, Model model) {
         append(log, model, transaction(log, partition, model));
+if (hasTrims && random.nextBoolean()) {
+StreamKey stream = model.entries.getLast().transaction().streams().getFirst();
+append(log, model, TestEntries.trim(log, partition, model.epoch, stream, log.lastVersion(stream) + random.nextInt(2)));
+}
     }
 
     private Entry transaction(PartitionLog log, PartitionId partition, Model model) {
@@ -268,9 +281,9 @@ final class Workload {
         int count = 1 + random.nextInt(3);
         for (int i = 0; i < count; i++) {
             String stream = random.nextBoolean() ? key : "s" + random.nextInt(3);
-            events.add(
-                    TestEntries.event(
-                            TestEntries.id(nextId++), stream, random.nextInt(payloadMax)));
+            UUID id = TestEntries.id(nextId++);
+int bytes = random.nextInt(payloadMax);
+events.add(hasTrims ? TestEntries.event(id, stream, "T" + bytes % 3, List.of(new Tag("t", "v" + bytes % 5)), bytes) : TestEntries.event(id, stream, bytes));
         }
         return TestEntries.next(log, partition, model.epoch, key, events);
     }
@@ -463,7 +476,7 @@ final class Workload {
     private static boolean agrees(PartitionLog log, List<Entry> found, Snapshot snapshot) {
         return log.state().storageId().equals(snapshot.storageId)
                 && log.state().hardState().equals(snapshot.hardState)
-                && TestEntries.bytes(found).equals(TestEntries.bytes(snapshot.entries));
+                && checksums(found).equals(checksums(snapshot.entries));
     }
 
     private static void checkClean(PartitionLog log, Model model) {
@@ -494,9 +507,9 @@ final class Workload {
         assertThat(found).hasSize((int) log.state().last().index());
         long most = model.confirmed.getOrDefault(model.snapshots.getFirst().storageId, 0L);
         assertThat((long) found.size()).isLessThanOrEqualTo(most);
-        assertThat(TestEntries.bytes(found))
+        assertThat(checksums(found))
                 .isEqualTo(
-                        TestEntries.bytes(
+                        checksums(
                                 model.snapshots.getFirst().entries.subList(0, found.size())));
         model.entries.clear();
         model.entries.addAll(found);
@@ -545,8 +558,8 @@ final class Workload {
         long last = model.entries.size();
         assertThat(log.state().last().index()).isEqualTo(last);
         List<Entry> events = model.entries.stream().filter(entry -> entry.hasEvents()).toList();
-        assertThat(TestEntries.bytes(log.reader().entries(1, last, Integer.MAX_VALUE)))
-                .isEqualTo(TestEntries.bytes(model.entries));
+        assertThat(checksums(log.reader().entries(1, last, Integer.MAX_VALUE)))
+                .isEqualTo(checksums(model.entries));
         for (Entry entry : model.entries) {
             assertThat(log.epochAt(entry.index())).isEqualTo(entry.epoch());
         }
@@ -557,26 +570,26 @@ final class Workload {
         Entry picked = events.get(random.nextInt(events.size()));
         long sequence = picked.transaction().lastSequence();
         assertThat(
-                        TestEntries.bytes(
+                        checksums(
                                 log.reader().transactions(sequence, Direction.FORWARD, last, 1)))
-                .containsExactly(picked.encoded());
+                .containsExactly(picked.originalChecksum());
         assertThat(
-                        TestEntries.bytes(
+                        checksums(
                                 log.reader().transactions(sequence, Direction.BACKWARD, last, 1)))
-                .containsExactly(picked.encoded());
-        checkFind(log, picked);
+                .containsExactly(picked.originalChecksum());
+        checkFind(log, picked); if (hasTrims) { checkSearchesAndPurges(log, picked); }
         StreamKey stream = picked.transaction().streams().getFirst();
         List<Entry> ofStream =
                 events.stream()
                         .filter(entry -> entry.transaction().streams().contains(stream))
                         .toList();
         assertThat(
-                        TestEntries.bytes(
+                        checksums(
                                 log.reader().stream(
                                         stream, 0, Direction.FORWARD, last, Integer.MAX_VALUE)))
-                .isEqualTo(TestEntries.bytes(ofStream));
+                .isEqualTo(checksums(ofStream));
         assertThat(
-                        TestEntries.bytes(
+                        checksums(
                                 log.reader().stream(
                                                 stream,
                                                 Long.MAX_VALUE,
@@ -584,7 +597,7 @@ final class Workload {
                                                 last,
                                                 Integer.MAX_VALUE)
                                         .reversed()))
-                .isEqualTo(TestEntries.bytes(ofStream));
+                .isEqualTo(checksums(ofStream));
         Entry newest = ofStream.getLast();
         int place = newest.transaction().streams().indexOf(stream);
         assertThat(log.lastVersion(stream))
@@ -594,13 +607,43 @@ final class Workload {
                                 - 1);
     }
 
-    private void checkFind(PartitionLog log, Entry entry) {
+    /// {@return values by which to compare entries, whether they are purged or not}
+private static List<Integer> checksums(List<Entry> entries) { return entries.stream().map(Entry::originalChecksum).toList(); }
+
+private void checkSearchesAndPurges(PartitionLog log, Entry picked) {
+long last = log.state().last().index();
+List<Entry> stored = log.reader().entries(1, last, Integer.MAX_VALUE);
+Query query = new Query(List.of(new Query.Item(List.of("T0"), List.of()), new Query.Item(List.of("T1"), List.of(new Tag("t", "v1")))));
+Search search = new Search(picked.transaction().partitionKey(), query, random.nextLong(-1, log.state().nextSequence()));
+if (!hasDamage) {
+assertThat(SearchResult.of(log.reader(), search, last, 8_000).sequences()).isEqualTo(SearchResult.scan(stored, search));
+checkPurges(stored, log.state().watermark().index());
+}
+assertThat(log.reader().mayHaveTrims() || stored.stream().noneMatch(entry -> entry.kind() == EntryKind.TRIM)).isTrue();
+}
+
+private static void checkPurges(List<Entry> stored, long watermark) {
+Map<StreamKey, Long> firstVersions = new HashMap<>();
+for (Entry entry : stored.reversed()) {
+if (entry.kind() == EntryKind.TRIM && entry.index() <= watermark) {
+firstVersions.putIfAbsent(Trim.of(entry.transaction()).stream(), Trim.firstVersion(entry.transaction()));
+} else if (entry.isPurged()) {
+Events events = entry.transaction().events();
+while (events.next()) {
+StreamKey stream = entry.transaction().streams().get(events.streamPlace());
+assertThat(events.isPurged() && events.version() >= firstVersions.getOrDefault(stream, 0L)).as("%s lost an event without a trim", entry).isFalse();
+}
+}
+}
+}
+
+private void checkFind(PartitionLog log, Entry entry) {
         var events = entry.transaction().events();
         while (events.next()) {
             Optional<EventLocation> found =
                     log.find(entry.transaction().partitionKey(), events.id());
             assertThat(found).isPresent();
-            assertThat(found.get().entry().encoded()).isEqualTo(entry.encoded());
+            assertThat(found.get().entry().originalChecksum()).isEqualTo(entry.originalChecksum());
             assertThat(found.get().place()).isEqualTo(events.place());
             assertThat(log.reader().event(events.id(), Long.MAX_VALUE)).isPresent();
         }

@@ -61,7 +61,7 @@ final class BucketLoader {
             UUID storageId,
             HardState hardState,
             LogPosition indexed,
-            long nextSequence) {}
+            long nextSequence, boolean hasTrims) {}
 
     PostgresBucket load() {
         Claim claim = database.untilDone(this::claim);
@@ -80,7 +80,7 @@ final class BucketLoader {
 
     private void load(Replica replica, Claim claim) {
         PostgresLog log = bucket.add(replica.partition(), replica.storageId(), replica.hardState());
-        log.load(replica.indexed(), replica.nextSequence());
+        log.load(replica.indexed(), replica.nextSequence(), replica.hasTrims());
         boolean isUnreplicated = unreplicated.contains(replica.partition());
         Replacement replacement = isUnreplicated ? new Replacement(replica.partition()) : null;
         if (replacement != null && isRepair) {
@@ -121,12 +121,7 @@ final class BucketLoader {
                             count,
                             UUID::randomUUID);
             database.untilDone(connection -> {
-                LogTable.replace(connection, placeholder);
-                if (isIndexed) {
-                    SqlBatch batch = new SqlBatch(connection);
-                    EventTable.replace(batch, placeholder);
-                    batch.execute();
-                }
+                SqlBatch batch = new SqlBatch(connection); LogTable.replace(batch, placeholder); if (isIndexed) { EventTable.replace(batch, List.of(placeholder)); } batch.execute();
                 return true;
             });
             entries++;
@@ -177,7 +172,8 @@ final class BucketLoader {
                 connection.prepareStatement(
                         """
                         SELECT r.partition, r.storage_id, r.promised_epoch, r.promised_node,
-                          r.promised_start, r.history, r.indexed, e.epoch, e.next_sequence
+                          r.promised_start, r.history, r.indexed, e.epoch, e.next_sequence,
+                          EXISTS (SELECT FROM trimmed_stream t WHERE t.partition = r.partition)
                         FROM replica r
                         LEFT JOIN entry e ON e.partition = r.partition AND e.index = r.indexed
                         WHERE r.bucket = ? ORDER BY r.partition
@@ -196,7 +192,7 @@ final class BucketLoader {
                                                     new NodeId(rows.getString(4)), rows.getLong(5)),
                                             rows.getInt(6)),
                                     new LogPosition(rows.getLong(7), rows.getLong(8)),
-                                    rows.getLong(9)));
+                                    rows.getLong(9), rows.getBoolean(10)));
                 }
                 return found;
             }

@@ -48,14 +48,15 @@ final class EventTable {
 
     private EventTable() {}
 
-    /// Replaces the events of an entry.
-    static void replace(SqlBatch batch, Entry entry) throws SQLException {
-        batch.add(
-                "DELETE FROM event WHERE partition = ? AND index = ?",
-                entry.partition().value(),
-                entry.index());
-        insert(batch, List.of(entry));
-    }
+    /// Replaces the events of entries.
+static void replace(SqlBatch batch, List<Entry> entries) throws SQLException {
+for (Entry entry : entries) {
+if (entry.hasEvents()) {
+batch.add("DELETE FROM event WHERE partition = ? AND sequence BETWEEN ? AND ?", entry.partition().value(), entry.transaction().firstSequence(), entry.transaction().lastSequence());
+}
+}
+insert(batch, entries);
+}
 
     /// Inserts the events of entries.
     static void insert(SqlBatch batch, List<Entry> entries) throws SQLException {

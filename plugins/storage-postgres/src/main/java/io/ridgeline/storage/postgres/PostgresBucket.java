@@ -44,6 +44,9 @@ final class PostgresBucket implements LogBucket {
     /// The size of the entries in memory from which on a sync waits until it is smaller.
     private static final long RECENT_BYTES_MAX = 16 << 20;
 
+/// The size of the entries that stay in memory for searches, although their events are written.
+private static final long CACHED_BYTES_MAX = 2 << 20;
+
     private static final String COUNT_SYNC =
             "UPDATE bucket SET syncs = syncs + 1, lineage = ?"
                     + " WHERE bucket = ? AND run = ? AND syncs = ?";
@@ -54,7 +57,7 @@ final class PostgresBucket implements LogBucket {
     private final long run;
     private final PrefetchedLookups prefetched;
     private final EventWriter eventWriter;
-    private final SpaceReclaimer reclaimer;
+    private final SpaceReclaimer reclaimer; private final EventPurger purger; private final PrefetchedSearches searches = new PrefetchedSearches();
     private final Map<PartitionId, PostgresLog> logs = new ConcurrentSkipListMap<>();
     private final Set<PostgresLog> changedLogs = new LinkedHashSet<>();
 
@@ -85,7 +88,7 @@ final class PostgresBucket implements LogBucket {
         this.run = run;
         prefetched = new PrefetchedLookups(database);
         eventWriter = new EventWriter(database, run);
-        reclaimer = new SpaceReclaimer(database, number);
+        reclaimer = new SpaceReclaimer(database, number); purger = new EventPurger(database, number);
     }
 
     // Used by the logs.
@@ -102,7 +105,12 @@ final class PostgresBucket implements LogBucket {
         return prefetched;
     }
 
-    /// Waits until no events are being written, so that the log of a partition can begin again.
+    PrefetchedSearches searches() { return searches; }
+
+/// Notes that the database may have trimmed events that are not purged.
+void requestPurge() { purger.request(); }
+
+/// Waits until no events are being written, so that the log of a partition can begin again.
     void awaitEvents() {
         finishEvents(true);
     }
@@ -174,7 +182,7 @@ final class PostgresBucket implements LogBucket {
         awaitEvents();
         PostgresLog log = logs.remove(partition);
         if (log != null) {
-            log.removed();
+            log.removed(); searches.clear();
             changedLogs.remove(log);
             confirmedLogs.remove(log);
             removed.add(partition);
@@ -210,7 +218,7 @@ final class PostgresBucket implements LogBucket {
         stopOnFailure(() -> write(changes));
         changedLogs.forEach(PostgresLog::synced);
         changedLogs.clear();
-        unsyncedRemovals.clear();
+        unsyncedRemovals.clear(); searches.clear();
         if (changes.dropsLogs()) {
             reclaimer.request();
         }
@@ -225,7 +233,7 @@ final class PostgresBucket implements LogBucket {
         }
         finishEvents(false);
         startEvents(0);
-        return reclaimer.start() || eventWrite != null;
+        purger.start(); return reclaimer.start() || eventWrite != null;
     }
 
     /// Writes events of confirmed entries in the background, unless it is being done.
@@ -258,10 +266,13 @@ final class PostgresBucket implements LogBucket {
                     // The others come first next time.
                     confirmedLogs.remove(log);
                     if (!log.isIndexed()) {
-                        confirmedLogs.add(log);
-                    }
-                });
-    }
+                        confirmedLogs.add(log); } }); limitSearchWindows(); }
+
+/// Shrinks the windows of all logs by the same factor, so that busy logs keep the most.
+private void limitSearchWindows() {
+long total = logs.values().stream().mapToLong(PostgresLog::cachedBytes).sum();
+if (total > CACHED_BYTES_MAX) { logs.values().forEach(log -> log.evict(log.cachedBytes() * CACHED_BYTES_MAX / total)); }
+}
 
     /// {@return the oldest confirmed entries whose events are not in the table `event` yet}
     private List<Entry> confirmedEntries() {

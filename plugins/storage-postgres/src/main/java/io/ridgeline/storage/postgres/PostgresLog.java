@@ -1,5 +1,6 @@
 package io.ridgeline.storage.postgres;
 
+import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -24,7 +25,7 @@ final class PostgresLog implements PartitionLog {
 
     private final PartitionId partition;
     private final PostgresBucket bucket;
-    private final RecentEntries recent;
+    private final RecentEntries recent; private final SearchWindow window = new SearchWindow();
     private final KnownDamage damage = new KnownDamage();
 
     /// Waits for the database; only for the owner of the bucket.
@@ -59,11 +60,11 @@ final class PostgresLog implements PartitionLog {
         this.hardState = hardState;
         recent = new RecentEntries();
         Database database = bucket.database();
-        patientReader = new PostgresLogReader(partition, recent, damage, database::query);
+        patientReader = new PostgresLogReader(partition, recent, window, bucket.searches(), damage, database::query);
         reader =
                 new GuardedLogReader(
                         partition,
-                        new PostgresLogReader(partition, recent, damage, database::read));
+                        new PostgresLogReader(partition, recent, window, bucket.searches(), damage, database::read));
         storedEpochs = new StoredEpochs(partition, database);
     }
 
@@ -72,7 +73,7 @@ final class PostgresLog implements PartitionLog {
     /// Sets the end of the log in the database.
     ///
     /// @param indexed the last entry whose events are in the table `event`
-    void load(LogPosition indexed, long sequence) {
+    void load(LogPosition indexed, long sequence, boolean hasTrims) { window.reset(indexed.index(), sequence); bucket.searches().clear(); recent.setStoredTrims(hasTrims); if (hasTrims) { bucket.requestPurge(); }
         recent.reset(indexed.index());
         last = indexed;
         durable = indexed;
@@ -83,7 +84,7 @@ final class PostgresLog implements PartitionLog {
     }
 
     /// Adds an entry from the database that is not confirmed, as far as is known.
-    void loadNext(Entry entry) {
+    void loadNext(Entry entry) { window.add(entry);
         recent.add(entry);
         last = entry.position();
         durable = last;
@@ -151,7 +152,7 @@ final class PostgresLog implements PartitionLog {
                     "%s does not follow %s/%s with next sequence %d"
                             .formatted(entry, partition, last, nextSequence));
         }
-        recent.add(entry);
+        window.add(entry); recent.add(entry);
         last = entry.position();
         nextSequence += entry.eventCount();
         bucket.changed(this);
@@ -169,7 +170,7 @@ final class PostgresLog implements PartitionLog {
             return;
         }
         LogPosition kept = new LogPosition(lastIndex, epochAt(lastIndex));
-        nextSequence -= recent.truncateAfter(lastIndex);
+        nextSequence -= recent.truncateAfter(lastIndex); window.truncate(nextSequence);
         last = kept;
         durable = durable.index() > lastIndex ? kept : durable;
         if (storedIndex > lastIndex) {
@@ -208,7 +209,7 @@ final class PostgresLog implements PartitionLog {
         bucket.awaitEvents();
         storageId = UUID.randomUUID();
         hardState = HardState.initial(bucket.self());
-        reader.runExclusively(() -> load(LogPosition.NONE, 0));
+        reader.runExclusively(() -> load(LogPosition.NONE, 0, false));
         storedEpochs.clear();
         damage.clear();
         isReplicaChanged = true;
@@ -236,11 +237,16 @@ final class PostgresLog implements PartitionLog {
                             if (!row.matches(entry)) {
                                 return false;
                             }
-                            LogTable.replace(connection, entry);
+                            SqlBatch batch = new SqlBatch(connection);
+EventPurger.repeat(batch, entry);
+LogTable.replace(batch, entry);
+// The copy may be purged differently.
+EventTable.replace(batch, List.of(entry));
+batch.execute();
                             return true;
                         });
         if (isWhole) {
-            damage.remove(entry.index());
+            damage.remove(entry.index()); bucket.requestPurge();
         }
         return isWhole && wasDamaged[0];
     }
@@ -282,7 +288,11 @@ final class PostgresLog implements PartitionLog {
         }
     }
 
-    @Override
+    @Override public void prefetch(Search search) {
+if (!window.covers(search)) { bucket.searches().announce(new StoredSearch(partition, search, window.stored())); }
+}
+
+@Override
     public long lastVersion(StreamKey stream) {
         long known = recent.lastVersion(stream);
         if (known >= 0 || recent.hasWholeLog()) {
@@ -349,8 +359,13 @@ final class PostgresLog implements PartitionLog {
     /// Drops entries from memory, since their events are in the table `event` now.
     void setIndexed(long lastIndex) {
         recent.removeThrough(lastIndex);
-        indexedIndex = lastIndex;
-    }
+        indexedIndex = lastIndex; if (window.setStored(lastIndex)) { bucket.requestPurge(); } }
+
+/// {@return the size of the entries that are in memory only for searches}
+long cachedBytes() { return window.cachedBytes(); }
+
+/// Reduces [#cachedBytes].
+void evict(long bytesMax) { window.evict(bytesMax); }
 
     /// {@return whether the table `event` has the events of all confirmed entries}
     boolean isIndexed() {

@@ -87,7 +87,11 @@ final class PostgresStorage implements EventStorage {
         if (bucket < 0) {
             throw new IllegalArgumentException("bucket " + bucket);
         }
-        return buckets.computeIfAbsent(
+        if (buckets.isEmpty()) {
+// Here, since it may take longer than the start of a plugin is allowed to.
+QuerySchema.create(database);
+}
+return buckets.computeIfAbsent(
                 bucket,
                 number ->
                         new BucketLoader(

@@ -40,7 +40,7 @@ public final class PostgresStorageProvider implements EventStorageProvider {
 
     @Override
     public int spiMajor() {
-        return 1;
+        return 2;
     }
 
     @Override

@@ -29,7 +29,11 @@ class PostgresStorageContractTest extends DurableStorageContract {
         return settings;
     }
 
-    @Override
+    @Override protected boolean hasQueryIndex() { return true; }
+
+@Override protected boolean purgesTrimmedEvents() { return true; }
+
+@Override
     protected void damage(Path dataFolder, ByteBuffer entry) throws SQLException {
         byte[] bytes = new byte[entry.remaining()];
         entry.get(bytes);

@@ -37,7 +37,7 @@ public final class GossipTopologyProvider implements TopologyProvider {
 
     @Override
     public int spiMajor() {
-        return 1;
+        return 2;
     }
 
     @Override

@@ -42,7 +42,7 @@ public final class StaticTopologyProvider implements TopologyProvider {
 
     @Override
     public int spiMajor() {
-        return 1;
+        return 2;
     }
 
     @Override

@@ -40,7 +40,7 @@ public final class Libp2pTransportProvider implements TransportProvider {
 
     @Override
     public int spiMajor() {
-        return 1;
+        return 2;
     }
 
     @Override

@@ -29,7 +29,7 @@ public final class NoTransportProvider implements TransportProvider {
 
     @Override
     public int spiMajor() {
-        return 1;
+        return 2;
     }
 
     @Override

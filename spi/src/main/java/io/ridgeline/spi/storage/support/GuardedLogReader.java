@@ -46,7 +46,8 @@ public final class GuardedLogReader implements LogReader {
         runExclusively(() -> isRemoved = true);
     }
 
-    private <T> T query(Supplier<T> query) {
+    /// Runs a query of the storage itself under the same guard. It must not use this reader.
+public <T> T query(Supplier<T> query) {
         long stamp = lock.readLock();
         try {
             if (isRemoved) {

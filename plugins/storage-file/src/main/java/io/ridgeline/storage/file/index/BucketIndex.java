@@ -1,5 +1,6 @@
 package io.ridgeline.storage.file.index;
 
+import io.ridgeline.spi.storage.support.Term;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
@@ -85,12 +86,11 @@ public final class BucketIndex implements AutoCloseable {
         return streamVersions;
     }
 
-    /// {@return the number of events whose ids are in memory and have not begun to move to a run}
-    public int bufferedEvents() {
-        synchronized (lock) {
-            return memTables.getLast().idCount();
-        }
-    }
+    /// {@return the number of event ids or of terms, whichever is higher, that are in memory and have not begun to move to a run}
+public int bufferedPostings() { synchronized (lock) { return Math.max(memTables.getLast().idCount(), bufferedTerms()); } }
+
+/// {@return the number of terms that are in memory and have not begun to move to a run}
+int bufferedTerms() { synchronized (lock) { return memTables.getLast().termCount(); } }
 
     /// Notes that all changes so far are durable.
     public void synced() {
@@ -219,7 +219,32 @@ public final class BucketIndex implements AutoCloseable {
         return found;
     }
 
-    // Flushes and merges, for one thread at a time.
+    /// {@return at least the first `max` entries with a term from an index on, in no particular order}
+Postings findTerm(long key, int logId, long firstIndex, int max) {
+Postings found = new Postings();
+SortedRunSet current;
+synchronized (lock) {
+current = runs.retain();
+memTables.forEach(table -> table.findTerm(key, logId, firstIndex, max, found));
+}
+try (current) { current.findTerm(key, logId, firstIndex, max, found); }
+return found;
+}
+
+/// {@return the entries with the first [Term#STREAM_HEAD_EVENTS] events of a stream, at least those from an index on}
+Postings findStreamHead(long key, int logId, long firstIndex) {
+long lastVersion = Term.STREAM_HEAD_EVENTS - 1;
+Postings found = new Postings();
+SortedRunSet current;
+synchronized (lock) {
+current = runs.retain();
+for (MemTable table : memTables) { table.postings(PostingKind.STREAMS).postingsUpTo(key, logId, lastVersion, Integer.MAX_VALUE, found); }
+}
+try (current) { current.findStreamHead(key, logId, firstIndex, lastVersion, found); }
+return found;
+}
+
+// Flushes and merges, for one thread at a time.
 
     /// {@return the confirmed entries in memory, which are to be written to a run; null if there
     /// are none}
@@ -265,7 +290,7 @@ public final class BucketIndex implements AutoCloseable {
             flushed = older.getLast();
             // They stay apart: merged, the postings of a repaired entry would be out of order.
             older.replaceAll(table -> table.retained(entryRef -> !flush.contains(entryRef)));
-            older.removeIf(table -> table.idCount() == 0);
+            older.removeIf(table -> table.idCount() == 0 && table.termCount() == 0);
         }
         // Takes too long to make writers wait for the lock.
         spareTables.keep(flushed);

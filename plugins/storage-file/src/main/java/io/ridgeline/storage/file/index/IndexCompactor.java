@@ -23,6 +23,8 @@ public final class IndexCompactor implements AutoCloseable {
     /// The number of full segments that recovery may have to read.
     private static final int SEGMENTS_BEHIND_MAX = 2;
 
+private static final int FLUSHES_BEHIND_MAX = 4;
+
     private final BucketFolder folder;
     private final Disk disk;
     private final BucketIndex index;
@@ -80,10 +82,11 @@ public final class IndexCompactor implements AutoCloseable {
         return merger != null || isFlushDue(openSegment.getAsLong()) || !mergeable().isEmpty();
     }
 
-    private boolean isFlushDue(long segment) {
-        int events = index.bufferedEvents();
-        return events >= flushEvents
-                || (events > 0 && segment - folder.manifest().scanFrom() > SEGMENTS_BEHIND_MAX);
+    /// {@return whether terms arrive faster than they are flushed; any thread may ask}
+public boolean isFlushOverdue() { return index.bufferedTerms() >= (long) FLUSHES_BEHIND_MAX * flushEvents; }
+
+private boolean isFlushDue(long segment) {
+        int postings = index.bufferedPostings(); return postings >= flushEvents || (postings > 0 && segment - folder.manifest().scanFrom() > SEGMENTS_BEHIND_MAX);
     }
 
     /// Does a piece of work.

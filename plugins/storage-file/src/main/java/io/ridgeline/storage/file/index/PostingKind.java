@@ -10,7 +10,10 @@ enum PostingKind {
     IDS("ids", false),
 
     /// The entries with events of a stream, by the version of the first of these events.
-    STREAMS("streams", true);
+    STREAMS("streams", true),
+
+/// The entries with a [Term] under a partition key, and the trims of a log. The version is the log index.
+TERMS("terms", true);
 
     /// The end of the names of its files.
     final String fileSuffix;

@@ -1,5 +1,6 @@
 package io.ridgeline.storage.file.index;
 
+import java.util.function.LongPredicate;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
@@ -11,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Compares sorted runs with the entries that they index. Not thread-safe.
 ///
-/// Runs may contain event ids and streams of logs that do not exist any more, but nothing may be
+/// Runs may contain event ids and streams of logs that do not exist any more, and tags of purged events, but nothing may be
 /// missing. Sums over all rows show quickly that both are equal; only if they differ, each event
 /// and stream is looked up.
 public final class SortedRunVerifier {
     private final Hashes hashes;
     private final EntrySource source;
-    private final IntPredicate isDropped;
+    private final IntPredicate isDropped; private final LongPredicate isRepaired;
     private final List<String> problems;
     private final Map<Integer, Long> lastIndexes = new HashMap<>();
 
@@ -41,9 +42,10 @@ public final class SortedRunVerifier {
     /// @param hashSeed the seed of the bucket's indexes
     /// @param isDropped tests whether the log with an id was dropped, so that its entries may be
     ///   gone
-    /// @param problems the list to which problems are added
+    /// @param isRepaired tests whether an [EntryRef] was repaired after it was indexed
+/// @param problems the list to which problems are added
     public SortedRunVerifier(
-            long hashSeed, EntrySource source, IntPredicate isDropped, List<String> problems) {
+            long hashSeed, EntrySource source, IntPredicate isDropped, LongPredicate isRepaired, List<String> problems) { this.isRepaired = isRepaired;
         this.isDropped = isDropped;
         this.hashes = new Hashes(hashSeed);
         this.source = source;
@@ -87,7 +89,7 @@ public final class SortedRunVerifier {
                     "run %d begins at index %d of log %d, but the run before it ends at %d"
                             .formatted(run.number(), range.firstIndex(), range.logId(), previous));
         }
-        long salt = hashes.logSalt(range.logId());
+        
         long index = range.firstIndex();
         while (index <= range.lastIndex()) {
             EntryTable.Block block = run.entries.block(range.logId(), index);
@@ -98,7 +100,7 @@ public final class SortedRunVerifier {
             for (int row = (int) (index - block.firstIndex); row < block.count; row++) {
                 @Nullable Entry entry = verifyEntry(run, range, block, row);
                 if (entry != null && entry.hasEvents()) {
-                    addPostings(entry, salt, expected);
+                    addPostings(entry, range.logId(), expected);
                     verifyIdRange(run, entry);
                 }
             }
@@ -145,12 +147,18 @@ public final class SortedRunVerifier {
         }
     }
 
-    private void addPostings(Entry entry, long salt, Checksum expected) {
+    private void forEachKey(Entry entry, int logId, PartitionIndex.KeyVisitor visitor) {
+long salt = hashes.logSalt(logId);
+PartitionIndex.forEachKey(entry.transaction(), hashes, salt, visitor);
+// A repair may bring back tags that were purged before the entry was indexed.
+if (!isRepaired.test(EntryRef.of(logId, entry.index()))) {
+for (long term : PartitionIndex.terms(entry, hashes, salt)) { visitor.visit(PostingKind.TERMS, term, entry.index()); }
+}
+}
+
+private void addPostings(Entry entry, int logId, Checksum expected) {
         long index = entry.index();
-        PartitionIndex.forEachKey(
-                entry.transaction(),
-                hashes,
-                salt,
+        forEachKey(entry, logId,
                 (kind, key, version) ->
                         expected.add(
                                 kind,
@@ -206,10 +214,7 @@ public final class SortedRunVerifier {
     }
 
     private void lookUp(SortedRun run, int logId, Entry entry) {
-        PartitionIndex.forEachKey(
-                entry.transaction(),
-                hashes,
-                hashes.logSalt(logId),
+        forEachKey(entry, logId,
                 (kind, key, version) -> {
                     Postings found = new Postings();
                     PostingTable table = run.postings(kind);

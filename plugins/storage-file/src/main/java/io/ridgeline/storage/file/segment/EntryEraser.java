@@ -1,5 +1,9 @@
 package io.ridgeline.storage.file.segment;
 
+import java.util.function.BiFunction;
+import io.ridgeline.spi.storage.EntryKind;
+import java.util.HashMap;
+import java.util.Map;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.storage.file.disk.DiskFile;
 import java.io.IOException;
@@ -9,7 +13,7 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Copies a full segment piece by piece, with padding instead of the entries of dropped logs. All
+/// Copies a full segment piece by piece, with padding instead of the entries of dropped logs, and after entries that a purge has shortened. All
 /// other records keep their offsets. A damaged batch is copied as it is, so that it never gets a
 /// valid checksum. Not thread-safe.
 public final class EntryEraser {
@@ -18,8 +22,10 @@ public final class EntryEraser {
     private final SegmentReader reader;
     private final IntPredicate isDropped;
 
-    /// The partitions whose entries at the current offset belong to a dropped log.
-    private final Set<PartitionId> erased = new HashSet<>();
+    private final BiFunction<Integer, ByteBuffer, ByteBuffer> purge;
+
+/// The log to which the entries of each partition belong at the current offset.
+private final Map<PartitionId, Integer> logIds = new HashMap<>();
 
     private long offset;
 
@@ -30,12 +36,12 @@ public final class EntryEraser {
     private int oldChecksum;
     private int newChecksum;
 
-    private long erasedBytes;
+    private long erasedBytes; private long purgedBytes;
     private boolean hasLostHeader;
 
     /// @param isDropped tests the id of a log
-    public EntryEraser(long number, long salt, DiskFile file, IntPredicate isDropped)
-            throws IOException {
+/// @param purge takes the id of a log and an encoded transaction entry, and returns the entry to keep
+    public EntryEraser(long number, long salt, DiskFile file, IntPredicate isDropped, BiFunction<Integer, ByteBuffer, ByteBuffer> purge) throws IOException { this.purge = purge;
         this.reader = new SegmentReader(number, salt, file);
         this.isDropped = isDropped;
         @Nullable SegmentHeader header = reader.header();
@@ -43,17 +49,12 @@ public final class EntryEraser {
             hasLostHeader = true;
         } else {
             batchAt = header.headerBytes();
-            header.partitions().forEach(each -> beginLog(each.partition(), each.logId()));
+            header.partitions().forEach(each -> logIds.put(each.partition(), each.logId()));
         }
     }
 
-    private void beginLog(PartitionId partition, int logId) {
-        if (isDropped.test(logId)) {
-            erased.add(partition);
-        } else {
-            erased.remove(partition);
-        }
-    }
+    /// {@return the space that purges have freed so far}
+public long purgedBytes() { return purgedBytes; }
 
     /// {@return the size of the entries that were erased so far}
     public long erasedBytes() {
@@ -114,7 +115,7 @@ public final class EntryEraser {
                             batch.isCopy());
         } else if (batch.isCopy()) {
             // If the original is damaged too, a new log may have begun unnoticed.
-            erased.clear();
+            logIds.clear();
         }
         return bytes;
     }
@@ -127,20 +128,32 @@ public final class EntryEraser {
             int kind = Records.kind(body, at);
             PartitionId partition = Records.partition(body, at);
             if (kind == Records.FORMAT) {
-                beginLog(partition, Records.format(body, at).logId());
+                logIds.put(partition, Records.format(body, at).logId());
             }
-            if (kind < Records.CONTROL && erased.contains(partition)) {
+            @Nullable Integer logId = logIds.get(partition); if (kind < Records.CONTROL && logId != null && isDropped.test(logId)) {
                 erasedBytes += length;
             } else if (kind != Records.PADDING) {
                 pad(body, keptEnd, at);
-                keptEnd = at + length;
+                boolean mayPurge = kind == EntryKind.TRANSACTION.code(); keptEnd = at + (mayPurge && logId != null ? purgeInPlace(logId, body.slice(at, length)) : length);
             }
             at += length;
         }
         pad(body, keptEnd, body.limit());
     }
 
-    private static void pad(ByteBuffer body, int start, int end) {
+    /// Purges an entry if that leaves room for a record of padding.
+///
+/// @return its new length
+private int purgeInPlace(int logId, ByteBuffer entry) {
+ByteBuffer purged = purge.apply(logId, entry);
+int freed = entry.limit() - purged.limit() - Records.HEADER_BYTES;
+if (freed < 0) { return entry.limit(); }
+purgedBytes += freed;
+entry.put(0, purged, 0, purged.limit());
+return purged.limit();
+}
+
+private static void pad(ByteBuffer body, int start, int end) {
         if (start < end) {
             body.put(start, Records.padding(end - start), 0, end - start);
         }

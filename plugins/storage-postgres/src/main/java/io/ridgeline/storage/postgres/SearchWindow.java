@@ -1,0 +1,126 @@
+package io.ridgeline.storage.postgres;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
+import java.util.List;
+import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
+import io.ridgeline.spi.event.Query;
+import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.storage.support.SearchPlan;
+import io.ridgeline.spi.storage.support.Term;
+import io.ridgeline.spi.event.Transaction;
+import java.util.TreeMap;
+/// The newest transactions of a log, for searches without a round trip: those of [RecentEntries], and some before them. A transaction is hashed when its key is first searched. Thread-safe.
+final class SearchWindow {
+/// The number of lookups of a hash that count as one examined event.
+private static final int LOOKUPS_PER_EVENT = 1_024;
+
+private static final class Row {
+final Entry entry;
+long @Nullable [] hashes;
+
+Row(Entry entry) { this.entry = entry; }
+
+boolean has(long hash) {
+if (hashes == null) { hashes = Term.hashes(entry.transaction(), 0, false); }
+return Arrays.binarySearch(hashes, hash) >= 0;
+}
+
+boolean mayMatch(long[][] clauses) {
+for (long[] clause : clauses) {
+boolean hasAny = false;
+for (long hash : clause) { hasAny = hasAny || has(hash); }
+if (!hasAny) { return false; }
+}
+return true;
+}
+}
+
+/// The end of the part of the log that is in the table `event`.
+record Stored(long lastIndex, long sequenceEnd) {}
+
+/// By the sequence of their last event.
+private final NavigableMap<Long, Row> rows = new TreeMap<>();
+
+/// All events from this sequence on are here.
+private long firstSequence;
+
+/// All events before this sequence are in the table `event`.
+private long storedEnd;
+
+private long storedIndex;
+
+/// The size of the transactions that are in both places.
+private long cachedBytes;
+
+/// Begins again at a sequence.
+synchronized void reset(long lastIndex, long sequence) { storedIndex = lastIndex; rows.clear(); firstSequence = sequence; storedEnd = sequence; cachedBytes = 0; }
+
+synchronized void add(Entry entry) { if (entry.hasEvents()) { rows.put(entry.transaction().lastSequence(), new Row(entry)); } }
+
+/// Removes the events from a sequence on.
+synchronized void truncate(long nextSequence) { rows.tailMap(nextSequence, true).clear(); }
+
+/// Notes that the events up to an index are in the table `event`.
+///
+/// @return whether a trim is among the new ones
+synchronized boolean setStored(long lastIndex) { storedIndex = lastIndex;
+boolean hasTrim = false;
+for (Row row : rows.tailMap(storedEnd, true).values()) {
+if (row.entry.index() > lastIndex) { break; }
+storedEnd += row.entry.eventCount();
+cachedBytes += row.entry.lengthBytes();
+hasTrim |= row.entry.kind() == EntryKind.TRIM;
+}
+return hasTrim;
+}
+
+synchronized Stored stored() { return new Stored(storedIndex, storedEnd); }
+
+synchronized long cachedBytes() { return cachedBytes; }
+
+/// Removes the oldest of the transactions that are in the table, until they have a size.
+synchronized void evict(long bytesMax) {
+while (cachedBytes > bytesMax) {
+Entry oldest = rows.pollFirstEntry().getValue().entry;
+firstSequence += oldest.eventCount();
+cachedBytes -= oldest.lengthBytes();
+}
+}
+
+synchronized boolean covers(Search search) { return search.afterSequence() >= firstSequence - 1; }
+
+/// {@return the next page of a search; null if it begins before the window}
+synchronized Search.@Nullable Page search(Search search, long lastIndex, int bytesMax) {
+if (!covers(search)) { return null; }
+List<long[][]> items = search.query().items().stream().map(SearchWindow::hashes).toList();
+int terms = items.stream().flatMap(Arrays::stream).mapToInt(clause -> clause.length).sum();
+List<Entry> found = new ArrayList<>();
+long bytes = 0;
+int events = 0;
+int lookups = 0;
+for (Row row : rows.tailMap(search.afterSequence(), false).values()) {
+if (row.entry.index() > lastIndex) { break; }
+Transaction transaction = row.entry.transaction();
+int examined = events + lookups / LOOKUPS_PER_EVENT;
+if (examined >= SearchPlan.EXAMINED_MAX || (bytes > 0 && bytes >= bytesMax)) { return new Search.Page(found, transaction.firstSequence() - 1, examined, false); }
+if (transaction.partitionKey().equals(search.partitionKey())) {
+lookups += terms;
+if (matchesAny(row, items)) { found.add(row.entry); bytes += row.entry.lengthBytes(); events += transaction.eventCount(); }
+}
+}
+return new Search.Page(found, -1, events + lookups / LOOKUPS_PER_EVENT, true);
+}
+
+private static boolean matchesAny(Row row, List<long[][]> items) {
+for (long[][] item : items) { if (row.mayMatch(item)) { return true; } }
+return false;
+}
+
+private static long[][] hashes(Query.Item item) {
+return Term.clauses(item).stream().map(clause -> clause.stream().mapToLong(term -> term.hash(0)).toArray()).toArray(long[][]::new);
+}
+}
