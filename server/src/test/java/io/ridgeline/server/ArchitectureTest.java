@@ -72,6 +72,7 @@ class ArchitectureTest {
                     "peer",
                     "replica",
                     "coordinator",
+                    "query",
                     "log",
                     "context",
                     "message");
