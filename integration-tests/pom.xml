@@ -267,6 +267,7 @@
             <it.failover.rounds>${it.failover.rounds}</it.failover.rounds>
             <it.stability.restarts>${it.stability.restarts}</it.stability.restarts>
             <it.stability.calm>${it.stability.calm}</it.stability.calm>
+            <test.jit>${test.jit}</test.jit>
             <it.seed>${it.seed}</it.seed>
             <it.executable>${it.executable}</it.executable>
             <it.previous>${it.previous}</it.previous>
@@ -287,6 +288,7 @@
       </activation>
       <properties>
         <it.excluded.tags/>
+        <test.jit/>
         <it.kill.rounds>30</it.kill.rounds>
       </properties>
     </profile>

@@ -11,6 +11,11 @@
   <artifactId>ridgeline-simulation</artifactId>
   <name>Ridgeline :: simulation</name>
 
+  <properties>
+    <!-- These tests compute for long. -->
+    <test.jit/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ridgeline</groupId>

@@ -194,7 +194,11 @@ class SpreadClusterTest {
             servers.subList(0, 3).forEach(FakeServer::stop);
             String last = servers.get(3).address();
             try (RidgelineClient hasty =
-                    RidgelineClient.builder().servers(last).failFast().build()) {
+                    RidgelineClient.builder()
+                            .servers(last)
+                            .failFast()
+                            .readTimeout(Duration.ofSeconds(3))
+                            .build()) {
                 assertThatThrownBy(() -> hasty.read(Source.all()).stream().count())
                         .isInstanceOf(RefusedException.class)
                         .hasMessageContaining("no node that holds partition 3")

@@ -76,9 +76,6 @@ class BackupIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int PARTITIONS = 4;
 
-    /// The processes end before the optimizing compiler pays off.
-    private static final String QUICK_JIT = "-XX:TieredStopAtLevel=1";
-
     private final Path folder = TestEnvironment.folder(BackupIT.class, "clusters");
     private final TestDatabase database = TestDatabase.start(folder.resolve("postgres"), Map.of());
     private final LocalCluster original = cluster("original", 3);
@@ -441,9 +438,7 @@ class BackupIT {
         return LocalCluster.of(
                 folder.resolve(name),
                 nodes,
-                node ->
-                        node.with("ridgeline.partitions", Integer.toString(PARTITIONS))
-                                .environment("RIDGELINE_JAVA_OPTS", QUICK_JIT));
+                node -> node.with("ridgeline.partitions", Integer.toString(PARTITIONS)));
     }
 
     private LocalCluster usePostgres(LocalCluster cluster) {
@@ -467,7 +462,7 @@ class BackupIT {
         if (!all.contains("verify")) {
             all.addAll(List.of("--server", cluster.addresses(), "--timeout", "60s"));
         }
-        return Command.ridgeline(folder, all).with("RIDGELINE_JAVA_OPTS", QUICK_JIT);
+        return Command.ridgeline(folder, all);
     }
 
     private JsonNode run(LocalCluster cluster, String... arguments) {

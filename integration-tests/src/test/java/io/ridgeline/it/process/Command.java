@@ -68,7 +68,7 @@ public final class Command {
     private static Command script(Path script, Path folder, List<String> arguments) {
         Command command = new Command(folder, List.of(script.toString()));
         command.line.addAll(arguments);
-        return command;
+        return command.with("RIDGELINE_JAVA_OPTS", System.getProperty("test.jit", ""));
     }
 
     /// Sets an environment variable.
