@@ -129,6 +129,34 @@ public sealed interface AppendResult {
         }
     }
 
+    /// A transaction over several keys has kept the partition key locked.
+    record Locked(PartitionId partition, String key) implements AppendResult {
+        @Override
+        public Certainty certainty() {
+            return Certainty.NOTHING_HAPPENED;
+        }
+    }
+
+    /// The answer to a [TransactionStep], which clients never get.
+    sealed interface StepResult extends AppendResult {
+        @Override
+        default Certainty certainty() {
+            return Certainty.DECIDED;
+        }
+    }
+
+    /// The key is locked, and a write quorum has the part on disk.
+    record Prepared(PartitionId partition) implements StepResult {}
+
+    /// The attempt does not lock the key any more, as far as this coordinator knows.
+    record Released(PartitionId partition) implements StepResult {}
+
+    /// The commit record did not exist at some moment after the request arrived, and this attempt
+    /// will never write it.
+    ///
+    /// @param epoch the current epoch, for the next attempt
+    record Aborted(PartitionId partition, int history, long epoch) implements StepResult {}
+
     /// An event id is taken.
     record EventIdConflict(PartitionId partition, UUID id, Reason reason) implements AppendResult {
         /// The kind of conflict.

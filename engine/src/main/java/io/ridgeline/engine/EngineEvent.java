@@ -197,4 +197,8 @@ public sealed interface EngineEvent {
 
     /// An error in the engine has stopped the partition.
     record Violation(PartitionId partition, Throwable cause) implements EngineEvent {}
+
+    /// A key has been locked for long, so its driver may be gone. The node must ask for the outcome
+    /// (T7). Repeated while the lock lasts.
+    record LockOverdue(PartitionId partition, KeyLock lock) implements EngineEvent {}
 }

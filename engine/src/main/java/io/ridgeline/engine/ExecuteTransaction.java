@@ -6,6 +6,7 @@ import io.ridgeline.spi.event.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A client's request to append events.
 ///
@@ -15,6 +16,7 @@ public final class ExecuteTransaction {
     private final PartitionId partition;
     private final Transaction transaction;
     private final List<AppendCondition> conditions;
+    private final @Nullable TransactionStep step;
     private final long deadlineNanos;
     private final int hops;
     private final List<NodeId> tried;
@@ -34,6 +36,20 @@ public final class ExecuteTransaction {
             int hops,
             List<NodeId> tried,
             Consumer<AppendResult> reply) {
+        this(partition, transaction, conditions, null, deadlineNanos, hops, tried, reply);
+    }
+
+    /// @param step null for an ordinary append
+    public ExecuteTransaction(
+            PartitionId partition,
+            Transaction transaction,
+            List<AppendCondition> conditions,
+            @Nullable TransactionStep step,
+            long deadlineNanos,
+            int hops,
+            List<NodeId> tried,
+            Consumer<AppendResult> reply) {
+        this.step = step;
         this.partition = partition;
         this.transaction = transaction;
         this.conditions = conditions;
@@ -58,6 +74,11 @@ public final class ExecuteTransaction {
         return conditions;
     }
 
+    /// {@return the step of a transaction over several keys; null for an ordinary append}
+    public @Nullable TransactionStep step() {
+        return step;
+    }
+
     /// {@return the deadline of the answer, on the shard's clock}
     public long deadlineNanos() {
         return deadlineNanos;
@@ -75,6 +96,9 @@ public final class ExecuteTransaction {
 
     /// {@return the protocol version that a node needs to understand the request}
     public int neededVersion() {
+        if (step != null) {
+            return Protocol.LOCKS;
+        }
         if (transaction.isTrim()) {
             return Protocol.TRIMS;
         }
@@ -104,6 +128,7 @@ public final class ExecuteTransaction {
                 partition,
                 transaction,
                 conditions,
+                step,
                 deadlineNanos,
                 hops + 1,
                 with(tried, node),

@@ -23,9 +23,12 @@ public final class Protocol {
     /// The first log version that can contain trims and purged events.
     public static final int TRIMS = 3;
 
+    /// The first version with [TransactionStep]s, and with locks in the log.
+    public static final int LOCKS = 4;
+
     /// The supported versions. A release that raises the highest one keeps the one before, so that
     /// nodes can be upgraded one after the other.
-    public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 3);
+    public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 4);
 
     private Protocol() {}
 }

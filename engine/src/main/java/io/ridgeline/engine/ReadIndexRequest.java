@@ -2,6 +2,7 @@ package io.ridgeline.engine;
 
 import io.ridgeline.spi.PartitionId;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Asks up to which position a read may be served, and waits until the replica is fresh enough.
 ///
@@ -14,10 +15,18 @@ public record ReadIndexRequest(
     public sealed interface Level {
         /// The read includes everything that was acknowledged before the request arrived. Any
         /// replica can serve it: it asks the coordinator, and waits until it has the same events.
-        record Linearizable() implements Level {}
+        ///
+        /// @param partitionKey the key whose prepared transactions the read waits for (T10); empty
+        ///   for all keys, null for none
+        record Linearizable(@Nullable String partitionKey) implements Level {
+            /// Asks only for the watermark.
+            public Linearizable() {
+                this(null);
+            }
+        }
 
         /// The same for a reader on another node. Only the coordinator answers.
-        record LinearizableElsewhere() implements Level {}
+        record LinearizableElsewhere(@Nullable String partitionKey) implements Level {}
 
         /// The read includes at least the events that the caller has seen. The replica here waits
         /// for them.
@@ -25,6 +34,15 @@ public record ReadIndexRequest(
         /// @param history the history of the caller's position
         /// @param sequence the last sequence that the caller has seen; −1 for none
         record Session(int history, long sequence) implements Level {}
+    }
+
+    /// {@return the key of a linearizable read; empty for all keys, null for none}
+    public @Nullable String partitionKey() {
+        return switch (level) {
+            case Level.Linearizable here -> here.partitionKey();
+            case Level.LinearizableElsewhere elsewhere -> elsewhere.partitionKey();
+            case Level.Session _ -> null;
+        };
     }
 
     /// Answers the request.

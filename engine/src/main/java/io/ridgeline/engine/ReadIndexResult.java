@@ -44,4 +44,7 @@ public sealed interface ReadIndexResult {
 
     /// The replica on this node has stopped.
     record Stopped(PartitionId partition) implements ReadIndexResult {}
+
+    /// A transaction over several keys has kept a key of the read locked.
+    record Locked(PartitionId partition) implements ReadIndexResult {}
 }

@@ -319,4 +319,11 @@ public final class MemoryLog implements PartitionLog, LogReader {
                 .filter(found -> found.entry().index() <= lastIndex)
                 .findFirst();
     }
+
+    @Override
+    public Optional<Entry> lastLocks() {
+        return entries.reversed().stream()
+                .filter(entry -> entry.kind() == EntryKind.LOCKS)
+                .findFirst();
+    }
 }

@@ -48,6 +48,10 @@ public interface ReplicaContext {
     /// {@return the number of bytes of client writes for which the disk has space}
     long clientBytesFree();
 
+    /// Takes disk space out of [#clientBytesFree] for all partitions of the shard. A negative
+    /// number returns it.
+    void reserveDisk(long bytes);
+
     /// Schedules the replica's timer for this time at the latest.
     void wakeBy(long atNanos);
 

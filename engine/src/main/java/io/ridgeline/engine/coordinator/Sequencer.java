@@ -5,7 +5,6 @@ import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.ExecuteTransaction;
 import io.ridgeline.engine.Limits;
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.IdCheck;
 import io.ridgeline.engine.log.Memberships;
@@ -32,6 +31,7 @@ public final class Sequencer {
     private final Limits limits;
     private final IdCheck ids;
     private final ConditionCheck conditions;
+    private final KeyLocks locks;
     private final WriteQueue queue;
     private final DeferredReplies deferredReplies;
     private final Rounds rounds;
@@ -43,6 +43,7 @@ public final class Sequencer {
     public Sequencer(
             ReplicaLog log,
             ReplicaContext context,
+            KeyLocks locks,
             WriteQueue queue,
             DeferredReplies deferredReplies,
             Rounds rounds,
@@ -54,6 +55,7 @@ public final class Sequencer {
         this.limits = context.limits();
         this.ids = new IdCheck(context.partition(), log.storage());
         this.conditions = new ConditionCheck(log, context);
+        this.locks = locks;
         this.queue = queue;
         this.deferredReplies = deferredReplies;
         this.rounds = rounds;
@@ -61,22 +63,16 @@ public final class Sequencer {
         this.quorumContact = quorumContact;
     }
 
-    /// Decides by event ids first, then by conditions, then by limits.
+    /// Decides by event ids first, then by locks, then by conditions, then by limits.
     ///
     /// @param available whether a write quorum is in contact
     /// @throws StorageException kind `DAMAGED` if the log cannot be read where it matters; the
     ///   transaction was not ordered
     public void decide(ExecuteTransaction request, boolean available) {
         Transaction transaction = request.transaction();
-        if (transaction.lengthBytes() > limits.transactionBytesMax()) {
-            request.answer(
-                    new AppendResult.TooLarge(
-                            context.partition(),
-                            transaction.lengthBytes(),
-                            limits.transactionBytesMax()));
-            return;
-        }
-        if (decideByIds(request, transaction)
+        if (refuseBySize(request, transaction.lengthBytes())
+                || decideByIds(request, transaction)
+                || locks.holdBack(request)
                 || (transaction.isTrim() && refuseByLogVersion(request))
                 || decideByConditions(request)
                 || refuseByLimits(request, transaction, available)) {
@@ -85,8 +81,20 @@ public final class Sequencer {
         order(request, transaction);
     }
 
+    boolean refuseBySize(ExecuteTransaction request, int bytes) {
+        boolean isTooLarge = bytes > limits.transactionBytesMax();
+        if (isTooLarge) {
+            request.answer(tooLarge(bytes));
+        }
+        return isTooLarge;
+    }
+
+    private AppendResult tooLarge(int bytes) {
+        return new AppendResult.TooLarge(context.partition(), bytes, limits.transactionBytesMax());
+    }
+
     /// {@return whether the event ids decide}
-    private boolean decideByIds(ExecuteTransaction request, Transaction transaction) {
+    boolean decideByIds(ExecuteTransaction request, Transaction transaction) {
         switch (ids.check(transaction, log.history())) {
             case IdCheck.Outcome.New _ -> {
                 return false;
@@ -95,15 +103,7 @@ public final class Sequencer {
                 context.record(
                         new EngineEvent.DuplicateAnswered(
                                 context.partition(), result.firstSequence()));
-                if (index <= log.watermark().index()) {
-                    request.answer(result);
-                } else if (deferredReplies.isFull()) {
-                    // The first attempt may be confirmed at any moment.
-                    request.answer(
-                            new AppendResult.Indeterminate(context.partition(), Cause.TIMEOUT));
-                } else {
-                    deferredReplies.add(request, result, index, 0);
-                }
+                answerWhenConfirmed(request, result, index);
             }
             case IdCheck.Outcome.Conflict(AppendResult.EventIdConflict result) ->
                     conflict(request, result);
@@ -111,8 +111,19 @@ public final class Sequencer {
         return true;
     }
 
+    void answerWhenConfirmed(ExecuteTransaction request, AppendResult result, long index) {
+        if (index <= log.watermark().index()) {
+            request.answer(result);
+        } else if (deferredReplies.isFull()) {
+            // The entry may be confirmed at any moment.
+            request.answer(new AppendResult.Indeterminate(context.partition(), Cause.TIMEOUT));
+        } else {
+            deferredReplies.add(request, result, index, 0);
+        }
+    }
+
     /// {@return whether a condition does not hold}
-    private boolean decideByConditions(ExecuteTransaction request) {
+    boolean decideByConditions(ExecuteTransaction request) {
         AppendResult result = conditions.check(request);
         if (result instanceof AppendResult.Overloaded) {
             request.answer(result);
@@ -122,17 +133,17 @@ public final class Sequencer {
         return result != null;
     }
 
-    /// Refuses a trim unless the configuration that allows it is confirmed (V2).
-    private boolean refuseByLogVersion(ExecuteTransaction request) {
+    /// Refuses a request unless the configuration that allows it is confirmed (V2).
+    boolean refuseByLogVersion(ExecuteTransaction request) {
+        int needed = request.neededVersion();
         Memberships memberships = log.memberships();
-        if (!memberships.isEmpty() && memberships.confirmed().logVersion() >= Protocol.TRIMS) {
+        if (!memberships.isEmpty() && memberships.confirmed().logVersion() >= needed) {
             return false;
         }
-        boolean isOld =
-                !memberships.isEmpty() && memberships.latest().logVersion() < Protocol.TRIMS;
+        boolean isOld = !memberships.isEmpty() && memberships.latest().logVersion() < needed;
         request.answer(
                 isOld
-                        ? new AppendResult.UpgradeRequired(context.partition(), Protocol.TRIMS)
+                        ? new AppendResult.UpgradeRequired(context.partition(), needed)
                         : new AppendResult.Stopped(
                                 context.partition(), "its log version is not confirmed yet"));
         return true;
@@ -150,7 +161,7 @@ public final class Sequencer {
 
     /// Answers with a conflict, which is a linearizable read: the events that it refers to must be
     /// confirmed, and a round must show that they are the latest (H2).
-    private void conflict(ExecuteTransaction request, AppendResult result) {
+    void conflict(ExecuteTransaction request, AppendResult result) {
         if (deferredReplies.isFull()) {
             request.refuseOverloaded("waiting appends", context.timings());
             return;
@@ -161,14 +172,22 @@ public final class Sequencer {
         context.touch();
     }
 
-    private boolean refuseByLimits(
-            ExecuteTransaction request, Transaction transaction, boolean available) {
+    /// @param available whether a write quorum is in contact
+    boolean refuseUnless(boolean available, ExecuteTransaction request) {
         if (!available) {
             request.answer(
                     new AppendResult.QuorumUnavailable(
                             context.partition(),
                             quorumContact.needed(),
                             quorumContact.reachable()));
+        }
+        return !available;
+    }
+
+    private boolean refuseByLimits(
+            ExecuteTransaction request, Transaction transaction, boolean available) {
+        if (refuseUnless(available, request)) {
+            return true;
         } else if (queue.size() >= limits.pendingEntriesMax()) {
             request.refuseOverloaded("unconfirmed appends", context.timings());
         } else if (context.clientBytesFree() < transaction.lengthBytes() + Entry.HEADER_BYTES) {
@@ -180,7 +199,7 @@ public final class Sequencer {
     }
 
     /// Assigns sequence, versions and index at once (R-WP-1), and appends.
-    private void order(ExecuteTransaction request, Transaction transaction) {
+    void order(ExecuteTransaction request, Transaction transaction) {
         List<StreamKey> streams = transaction.streams();
         if (versions.length < streams.size()) {
             versions = new long[streams.size()];
@@ -197,21 +216,12 @@ public final class Sequencer {
         try {
             log.append(entry);
         } catch (StorageException e) {
-            switch (e.kind()) {
-                case FULL -> request.answer(new AppendResult.StorageFull(context.partition()));
-                case TOO_LARGE ->
-                        request.answer(
-                                new AppendResult.TooLarge(
-                                        context.partition(),
-                                        entry.lengthBytes(),
-                                        limits.transactionBytesMax()));
-                default -> {
-                    // The disk may have any part of it, so its outcome is unknown.
-                    queue.add(request, position.index());
-                    throw e;
-                }
+            if (refuseByStorage(request, e, entry.lengthBytes())) {
+                return;
             }
-            return;
+            // The disk may have any part of it, so its outcome is unknown.
+            queue.add(request, position.index());
+            throw e;
         }
         queue.add(request, position.index());
         replication.add(entry);
@@ -219,7 +229,19 @@ public final class Sequencer {
         context.touch();
     }
 
-    /// Appends an entry that no client has sent.
+    /// {@return whether a failed append has changed nothing, so that its request was refused}
+    boolean refuseByStorage(ExecuteTransaction request, StorageException failure, int bytes) {
+        switch (failure.kind()) {
+            case FULL -> request.answer(new AppendResult.StorageFull(context.partition()));
+            case TOO_LARGE -> request.answer(tooLarge(bytes));
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Appends an entry without events.
     ///
     /// @return its index
     public long append(EntryKind kind, ByteBuffer payload) {
@@ -227,7 +249,9 @@ public final class Sequencer {
         Entry entry = Entry.of(context.partition(), position, kind, payload);
         log.append(entry);
         replication.add(entry);
-        replication.readMembers(position.index());
+        if (kind != EntryKind.LOCKS) {
+            replication.readMembers(position.index());
+        }
         context.touch();
         return position.index();
     }

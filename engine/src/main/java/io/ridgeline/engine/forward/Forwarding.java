@@ -129,7 +129,8 @@ public final class Forwarding {
                         request.deadlineNanos() - clock.getAsLong(),
                         request.conditions(),
                         request.transaction(),
-                        receiver.startedAt()));
+                        receiver.startedAt(),
+                        request.step()));
     }
 
     /// An older node would drop the frame with a query, or store a trim as an ordinary event.
@@ -157,7 +158,10 @@ public final class Forwarding {
         }
         long id = addSent(new SentRead(request, to));
         long remaining = request.deadlineNanos() - clock.getAsLong();
-        peers.send(to, Lane.REPLICATION, new ReadIndexForward(id, request.partition(), remaining));
+        peers.send(
+                to,
+                Lane.REPLICATION,
+                new ReadIndexForward(id, request.partition(), remaining, request.partitionKey()));
     }
 
     private long addSent(SentRequest sent) {
@@ -328,6 +332,7 @@ public final class Forwarding {
                         forward.partition(),
                         forward.transaction(),
                         forward.conditions(),
+                        forward.step(),
                         clock.getAsLong() + forward.remainingNanos(),
                         forward.hops(),
                         forward.tried(),
@@ -350,7 +355,7 @@ public final class Forwarding {
         executor.execute(
                 new ReadIndexRequest(
                         forward.partition(),
-                        new ReadIndexRequest.Level.LinearizableElsewhere(),
+                        new ReadIndexRequest.Level.LinearizableElsewhere(forward.partitionKey()),
                         clock.getAsLong() + forward.remainingNanos(),
                         result ->
                                 peers.send(

@@ -1,16 +1,20 @@
 package io.ridgeline.engine.message;
 
 import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.AppendResult.Aborted;
 import io.ridgeline.engine.AppendResult.Appended;
 import io.ridgeline.engine.AppendResult.ConditionTooWide;
 import io.ridgeline.engine.AppendResult.Discarded;
 import io.ridgeline.engine.AppendResult.EventIdConflict;
 import io.ridgeline.engine.AppendResult.Indeterminate;
+import io.ridgeline.engine.AppendResult.Locked;
 import io.ridgeline.engine.AppendResult.NotCoordinator;
 import io.ridgeline.engine.AppendResult.Overloaded;
 import io.ridgeline.engine.AppendResult.PositionInvalid;
+import io.ridgeline.engine.AppendResult.Prepared;
 import io.ridgeline.engine.AppendResult.QueryConflict;
 import io.ridgeline.engine.AppendResult.QuorumUnavailable;
+import io.ridgeline.engine.AppendResult.Released;
 import io.ridgeline.engine.AppendResult.Stopped;
 import io.ridgeline.engine.AppendResult.Stopping;
 import io.ridgeline.engine.AppendResult.StorageFull;
@@ -127,6 +131,17 @@ final class AppendResultCodec {
                         out.varint(required.version());
                         yield 17;
                     }
+                    case Locked locked -> {
+                        out.string(locked.key());
+                        yield 18;
+                    }
+                    case Prepared _ -> 19;
+                    case Released _ -> 20;
+                    case Aborted aborted -> {
+                        out.varint(aborted.history());
+                        out.varint(aborted.epoch());
+                        yield 21;
+                    }
                 };
         out.u8At(start, kind);
     }
@@ -181,6 +196,10 @@ final class AppendResultCodec {
             case 15 -> new ConditionTooWide(partition, in.zigzag());
             case 16 -> new PositionInvalid(partition);
             case 17 -> new UpgradeRequired(partition, in.small());
+            case 18 -> new Locked(partition, in.string());
+            case 19 -> new Prepared(partition);
+            case 20 -> new Released(partition);
+            case 21 -> new Aborted(partition, in.small(), in.size());
             default -> throw new MalformedDataException("result of kind " + kind);
         };
     }

@@ -3,6 +3,7 @@ package io.ridgeline.engine.message;
 import io.ridgeline.engine.AppendCondition;
 import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.ReadIndexResult;
+import io.ridgeline.engine.TransactionStep;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.ProtocolVersions;
@@ -10,6 +11,7 @@ import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.LogPosition;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A message between two nodes that does not belong to the replicas of one partition.
 public sealed interface NodeMessage extends Message {
@@ -90,6 +92,7 @@ public sealed interface NodeMessage extends Message {
     /// @param remainingNanos the time until the answer is due
     /// @param receiverStartedAt the incarnation that the append is for; a later one cannot know
     ///   whether it was executed before
+    /// @param step null for an ordinary append
     record ExecuteForward(
             long requestId,
             PartitionId partition,
@@ -98,7 +101,8 @@ public sealed interface NodeMessage extends Message {
             long remainingNanos,
             List<AppendCondition> conditions,
             Transaction transaction,
-            long receiverStartedAt)
+            long receiverStartedAt,
+            @Nullable TransactionStep step)
             implements Forward {
         public ExecuteForward {
             tried = List.copyOf(tried);
@@ -112,7 +116,12 @@ public sealed interface NodeMessage extends Message {
     /// Asks the coordinator of a partition up to which event a linearizable read must see.
     ///
     /// @param remainingNanos the time until the answer is due
-    record ReadIndexForward(long requestId, PartitionId partition, long remainingNanos)
+    /// @param partitionKey as in [io.ridgeline.engine.ReadIndexRequest.Level.Linearizable]
+    record ReadIndexForward(
+            long requestId,
+            PartitionId partition,
+            long remainingNanos,
+            @Nullable String partitionKey)
             implements Forward {}
 
     /// The answer to a [ReadIndexForward].

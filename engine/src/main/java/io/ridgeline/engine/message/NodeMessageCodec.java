@@ -5,6 +5,8 @@ import io.ridgeline.engine.Expectation;
 import io.ridgeline.engine.PartitionPosition;
 import io.ridgeline.engine.QueryCondition;
 import io.ridgeline.engine.StreamCondition;
+import io.ridgeline.engine.TransactionAttempt;
+import io.ridgeline.engine.TransactionStep;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.ExecuteAnswer;
 import io.ridgeline.engine.message.NodeMessage.ExecuteForward;
@@ -47,6 +49,8 @@ final class NodeMessageCodec {
     private static final int STREAM_CONDITION = 1;
     private static final int QUERY_CONDITION = 2;
 
+    private static final List<TransactionStep.Kind> STEPS = List.of(TransactionStep.Kind.values());
+
     private NodeMessageCodec() {}
 
     static int encode(NodeMessage message, ByteWriter out) {
@@ -78,6 +82,10 @@ final class NodeMessageCodec {
                 out.varint(forward.transaction().lengthBytes());
                 out.raw(forward.transaction().payload());
                 out.u64(forward.receiverStartedAt());
+                if (forward.step() instanceof TransactionStep step) {
+                    out.u8(STEPS.indexOf(step.kind()));
+                    step.attempt().encode(out);
+                }
                 yield FORWARD;
             }
             case ExecuteAnswer answer -> {
@@ -93,6 +101,9 @@ final class NodeMessageCodec {
                 out.varint(forward.requestId());
                 out.u32(forward.partition().value());
                 out.varint(Math.max(0, forward.remainingNanos()));
+                if (forward.partitionKey() instanceof String key) {
+                    out.string(key);
+                }
                 yield READ_FORWARD;
             }
             case ReadIndexAnswer answer -> {
@@ -139,12 +150,21 @@ final class NodeMessageCodec {
                         remaining,
                         conditions,
                         transaction(in),
-                        in.u64());
+                        in.u64(),
+                        in.remaining() == 0
+                                ? null
+                                : new TransactionStep(
+                                        STEPS.get(in.place(STEPS.size())),
+                                        TransactionAttempt.decode(in)));
             }
             case ANSWER -> new ExecuteAnswer(in.size(), AppendResultCodec.decode(in));
             case OUTDATED -> new OutdatedIncarnation(in.u64());
             case READ_FORWARD ->
-                    new ReadIndexForward(in.size(), new PartitionId(in.u32()), in.size());
+                    new ReadIndexForward(
+                            in.size(),
+                            new PartitionId(in.u32()),
+                            in.size(),
+                            in.remaining() == 0 ? null : in.string());
             case READ_ANSWER -> new ReadIndexAnswer(in.size(), ReadIndexResultCodec.decode(in));
             default -> null;
         };

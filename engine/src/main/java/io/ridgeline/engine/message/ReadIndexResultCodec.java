@@ -1,6 +1,7 @@
 package io.ridgeline.engine.message;
 
 import io.ridgeline.engine.ReadIndexResult;
+import io.ridgeline.engine.ReadIndexResult.Locked;
 import io.ridgeline.engine.ReadIndexResult.NotCoordinator;
 import io.ridgeline.engine.ReadIndexResult.OtherHistory;
 import io.ridgeline.engine.ReadIndexResult.Overloaded;
@@ -57,6 +58,7 @@ final class ReadIndexResultCodec {
                     }
                     case UnknownPartition _ -> 7;
                     case Stopped _ -> 8;
+                    case Locked _ -> 9;
                 };
         out.u8At(start, kind);
     }
@@ -78,6 +80,7 @@ final class ReadIndexResultCodec {
             case 6 -> new OtherHistory(partition, in.small());
             case 7 -> new UnknownPartition(partition);
             case 8 -> new Stopped(partition);
+            case 9 -> new Locked(partition);
             default -> throw new MalformedDataException("answer to a read of kind " + kind);
         };
     }

@@ -7,15 +7,19 @@ import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.CommandResult;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.ExecuteTransaction;
+import io.ridgeline.engine.KeyLock;
 import io.ridgeline.engine.PartitionStatus.Degradation;
 import io.ridgeline.engine.ReadIndexRequest;
 import io.ridgeline.engine.ReadIndexResult;
 import io.ridgeline.engine.Role;
+import io.ridgeline.engine.TransactionStep;
 import io.ridgeline.engine.coordinator.ConfigurationChanges;
 import io.ridgeline.engine.coordinator.DeferredReplies;
 import io.ridgeline.engine.coordinator.Failback;
+import io.ridgeline.engine.coordinator.KeyLocks;
 import io.ridgeline.engine.coordinator.LogVersionUpgrade;
 import io.ridgeline.engine.coordinator.MemberChanges;
+import io.ridgeline.engine.coordinator.Participant;
 import io.ridgeline.engine.coordinator.Progress;
 import io.ridgeline.engine.coordinator.QuorumAdaptation;
 import io.ridgeline.engine.coordinator.Replication;
@@ -41,6 +45,7 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.quorum.Quorum;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.StorageException;
+import java.util.Collection;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +69,8 @@ final class Coordinator extends RoleState {
     private final Replication replication;
     private final Rounds rounds;
     private final Sequencer sequencer;
+    private final KeyLocks locks;
+    private final Participant participant;
     private final ConfigurationChanges configurationChanges;
     private final QuorumAdaptation adaptation;
     private final MemberChanges memberChanges;
@@ -102,15 +109,18 @@ final class Coordinator extends RoleState {
         this.deferredReplies = new DeferredReplies(log, host);
         this.replication = new Replication(log, host, replica.detector, host.recentBytes());
         this.rounds = new Rounds(log, host, replication);
+        this.locks = new KeyLocks(log, host);
         this.sequencer =
                 new Sequencer(
                         log,
                         host,
+                        locks,
                         queue,
                         deferredReplies,
                         rounds,
                         replication,
                         replica.quorumContact);
+        this.participant = new Participant(log, host, sequencer, locks);
         this.configurationChanges = new ConfigurationChanges(log, host, sequencer);
         this.upgrade = new LogVersionUpgrade(log, host, replica.detector, configurationChanges);
         this.restore = new Restore(log, host, replication, configurationChanges);
@@ -167,6 +177,13 @@ final class Coordinator extends RoleState {
 
     @Override
     void onExecute(ExecuteTransaction request) {
+        execute(request);
+        if (request.step() != null) {
+            locks.resume(this::execute, this::answerAfterRound);
+        }
+    }
+
+    private void execute(ExecuteTransaction request) {
         if (transfer.isActive()) {
             transfer.hold(request);
             return;
@@ -183,21 +200,52 @@ final class Coordinator extends RoleState {
             return;
         }
         try {
-            sequencer.decide(request, available);
-        } catch (StorageException e) {
-            if (e.kind() != StorageException.Kind.DAMAGED) {
-                throw e;
+            locks.load();
+            TransactionStep step = request.step();
+            if (step == null) {
+                sequencer.decide(request, available);
+            } else {
+                participant.onStep(request, step, available);
             }
-            // The log cannot be read where the decision depends on it. The write was not ordered.
-            log.repair().search();
-            failback.handOver();
+        } catch (StorageException e) {
+            // The write was not ordered.
+            onUnreadable(e);
             request.answer(new AppendResult.Stopped(host.partition(), "damage is being repaired"));
         }
     }
 
-    /// Answers a linearizable read once a round shows that no other replica coordinates.
+    /// The log cannot be read where a decision depends on it.
+    private void onUnreadable(StorageException failure) {
+        if (failure.kind() != StorageException.Kind.DAMAGED) {
+            throw failure;
+        }
+        log.repair().search();
+        failback.handOver();
+    }
+
+    /// {@return whether the locks are known}
+    private boolean loadLocks() {
+        try {
+            locks.load();
+            return true;
+        } catch (StorageException e) {
+            onUnreadable(e);
+            host.wakeBy(host.now() + host.timings().detectorNanos());
+            return false;
+        }
+    }
+
     @Override
     void onReadIndex(ReadIndexRequest request) {
+        if (!loadLocks()) {
+            request.answer(new ReadIndexResult.Stopped(host.partition()));
+        } else if (!locks.holdBack(request)) {
+            answerAfterRound(request);
+        }
+    }
+
+    /// Answers a linearizable read once a round shows that no other replica coordinates.
+    private void answerAfterRound(ReadIndexRequest request) {
         if (!available) {
             request.answer(
                     new ReadIndexResult.QuorumUnavailable(
@@ -207,7 +255,7 @@ final class Coordinator extends RoleState {
         } else if (deferredReplies.isFull()) {
             request.refuseOverloaded("waiting reads", host.timings());
         } else {
-            long dependsOn = epochStart;
+            long dependsOn = Math.max(epochStart, locks.lastUnlockIndex());
             deferredReplies.add(request, dependsOn, rounds.join());
             replication.confirmNow();
             host.touch();
@@ -365,6 +413,7 @@ final class Coordinator extends RoleState {
             checkConfiguredQuorum();
             configurationChanges.onEpochConfirmed();
             failback.begin(reason);
+            loadLocks();
         }
         configurationChanges.onConfirmed(watermark);
         restore.onConfirmed(watermark);
@@ -454,6 +503,9 @@ final class Coordinator extends RoleState {
         }
         expireWrites(nowNanos);
         deferredReplies.onTimer(nowNanos);
+        if (loadLocks()) {
+            locks.onTimer(nowNanos);
+        }
         replication.onTimer(nowNanos);
         if (!deferredReplies.isEmpty()) {
             rounds.onTimer(nowNanos);
@@ -503,6 +555,11 @@ final class Coordinator extends RoleState {
     }
 
     @Override
+    Collection<KeyLock> locks() {
+        return locks.all();
+    }
+
+    @Override
     int pendingWrites() {
         return queue.size();
     }
@@ -520,6 +577,7 @@ final class Coordinator extends RoleState {
     @Override
     void onLeft() {
         replication.end();
+        locks.end();
     }
 
     @Override

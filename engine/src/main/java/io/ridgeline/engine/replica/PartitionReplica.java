@@ -7,6 +7,7 @@ import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.CommandResult;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.ExecuteTransaction;
+import io.ridgeline.engine.KeyLock;
 import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
 import io.ridgeline.engine.PartitionView;
@@ -50,6 +51,7 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.transport.Lane;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -465,6 +467,11 @@ public final class PartitionReplica {
         }
     }
 
+    /// {@return the locked keys, if this replica coordinates}
+    public Collection<KeyLock> locks() {
+        return role.locks();
+    }
+
     /// Executes an operator's command.
     public void onCommand(AdminCommand command) {
         if (command instanceof AdminCommand.Recover recover) {
@@ -531,7 +538,7 @@ public final class PartitionReplica {
         host.forward(
                 new ReadIndexRequest(
                         host.partition(),
-                        new Level.LinearizableElsewhere(),
+                        new Level.LinearizableElsewhere(request.partitionKey()),
                         deadline,
                         result -> onReadForwarded(request, result)),
                 to);

@@ -4,6 +4,7 @@ import io.ridgeline.engine.AdminCommand;
 import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.CommandResult;
 import io.ridgeline.engine.ExecuteTransaction;
+import io.ridgeline.engine.KeyLock;
 import io.ridgeline.engine.PartitionStatus.Degradation;
 import io.ridgeline.engine.ReadIndexRequest;
 import io.ridgeline.engine.Role;
@@ -19,6 +20,8 @@ import io.ridgeline.engine.message.Takeover.TakeoverRefusal;
 import io.ridgeline.engine.message.ToCoordinator;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
+import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The current role of a replica.
@@ -181,5 +184,10 @@ abstract sealed class RoleState permits Follower, Candidate, Coordinator, Stoppe
     /// {@return the reason why the partition has stopped; empty if it has not}
     String stopReason() {
         return "";
+    }
+
+    /// {@return the locked keys, if this replica coordinates}
+    Collection<KeyLock> locks() {
+        return List.of();
     }
 }

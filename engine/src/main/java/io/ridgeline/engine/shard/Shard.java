@@ -6,6 +6,7 @@ import io.ridgeline.engine.ByteBudget;
 import io.ridgeline.engine.CommandResult;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.ExecuteTransaction;
+import io.ridgeline.engine.KeyLock;
 import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.Placement;
@@ -105,6 +106,9 @@ public final class Shard {
     /// Whether logs wait to be deleted or created, at the end of the turn or until the disk has
     /// space.
     private boolean hasPendingLogs;
+
+    /// The disk space for the outcomes of prepared transactions.
+    private long reservedDiskBytes;
 
     private long now;
     private long syncStartedAt = -1;
@@ -611,6 +615,11 @@ public final class Shard {
         return recentBytes.usedBytes() + bufferedBytes.usedBytes() + forwarding.bytesInUse();
     }
 
+    /// {@return the locked keys of the partitions that are coordinated here}
+    public List<KeyLock> locks() {
+        return opened.stream().flatMap(replica -> replica.locks().stream()).toList();
+    }
+
     /// {@return the status of every partition that has a replica here}
     public SortedMap<PartitionId, PartitionStatus> status() {
         SortedMap<PartitionId, PartitionStatus> all = new TreeMap<>();
@@ -787,7 +796,12 @@ public final class Shard {
 
         @Override
         public long clientBytesFree() {
-            return bucket.clientBytesFree();
+            return bucket.clientBytesFree() - reservedDiskBytes;
+        }
+
+        @Override
+        public void reserveDisk(long bytes) {
+            reservedDiskBytes += bytes;
         }
 
         @Override

@@ -59,6 +59,9 @@ public final class Operation {
     private final List<Attempt> attempts = new ArrayList<>(2);
     private @Nullable Entry chosen;
 
+    /// Set for a part of a transaction over several keys.
+    private @Nullable Runnable onChosen;
+
     Operation(
             int number,
             PartitionId partition,
@@ -149,6 +152,19 @@ public final class Operation {
 
     void choose(Entry entry) {
         chosen = entry;
+        if (onChosen != null) {
+            onChosen.run();
+        }
+    }
+
+    void markAsPart(Runnable whenChosen) {
+        onChosen = whenChosen;
+    }
+
+    /// {@return whether it is a part of a transaction over several keys, which must not be sent
+    /// alone}
+    public boolean isPart() {
+        return onChosen != null;
     }
 
     /// {@return whether every attempt was answered with a result that means "nothing happened"}

@@ -46,20 +46,17 @@ public final class OperationHistory {
 
     /// Adds a trim.
     public Operation add(PartitionId partition, Trim trim, UUID id) {
-        Events event = trim.toTransaction(id, 0).events();
-        event.next();
-        NewEvent request =
-                new NewEvent(
-                        id,
-                        event.stream(),
-                        event.type(),
-                        "",
-                        0,
-                        0,
-                        List.of(),
-                        event.metadata(),
-                        event.data());
-        return add(partition, trim.stream().partitionKey(), List.of(request), List.of());
+        return add(partition, trim.toTransaction(id, 0), List.of());
+    }
+
+    /// Adds an operation with the events of a transaction.
+    public Operation add(
+            PartitionId partition, Transaction transaction, List<AppendCondition> conditions) {
+        List<NewEvent> events = new ArrayList<>();
+        for (Events event = transaction.events(); event.next(); ) {
+            events.add(event.withTags(event.tags()));
+        }
+        return add(partition, transaction.partitionKey(), events, conditions);
     }
 
     /// Adds an operation that reuses event ids of another one for different events. The same events

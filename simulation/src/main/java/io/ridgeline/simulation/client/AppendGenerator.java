@@ -89,7 +89,8 @@ final class AppendGenerator {
             return null;
         }
         int back = (int) random.logUniform(1, all.size());
-        return all.get(all.size() - back);
+        Operation earlier = all.get(all.size() - back);
+        return earlier.isPart() ? null : earlier;
     }
 
     /// {@return an operation that reuses event ids of an earlier one for different events}

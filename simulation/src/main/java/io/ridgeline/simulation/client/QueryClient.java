@@ -58,15 +58,8 @@ public final class QueryClient {
     ///
     /// @param meanNanos the mean time between two of them
     public void start(int count, long meanNanos) {
-        if (count > 0) {
-            cluster.queue()
-                    .after(
-                            random.between(meanNanos / 4, 2 * meanNanos),
-                            () -> {
-                                act();
-                                start(count - 1, meanNanos);
-                            });
-        }
+        cluster.queue()
+                .repeat(count, () -> random.between(meanNanos / 4, 2 * meanNanos), this::act);
     }
 
     private void act() {

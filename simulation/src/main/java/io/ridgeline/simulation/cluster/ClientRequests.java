@@ -126,6 +126,7 @@ public final class ClientRequests {
             case AppendResult.ConditionTooWide _ -> 19;
             case AppendResult.PositionInvalid _ -> 20;
             case AppendResult.UpgradeRequired _ -> 21;
+            case AppendResult.Locked _, AppendResult.StepResult _ -> 22;
         };
     }
 
@@ -144,6 +145,12 @@ public final class ClientRequests {
         Incarnation incarnation = node.incarnation();
         long published = cluster.checker().publishedIndex(partition);
         int expectedGeneration = node.generation();
+        Consumer<ReadIndexResult.Ready> wholeTransactions =
+                cluster.transactions()
+                        .onRead(
+                                level instanceof ReadIndexRequest.Level.Linearizable read
+                                        ? read.partitionKey()
+                                        : null);
         Consumer<ReadIndexResult> reply =
                 result -> {
                     if (node.generation() != expectedGeneration) {
@@ -153,6 +160,7 @@ public final class ClientRequests {
                     cluster.log(node, () -> "answers a read: " + result);
                     if (result instanceof ReadIndexResult.Ready ready
                             && level instanceof ReadIndexRequest.Level.Linearizable) {
+                        wholeTransactions.accept(ready);
                         if (coordinatedEpoch(node, partition) == 0) {
                             cluster.coverage().count("read.linearizableOnFollower");
                         }

@@ -267,6 +267,12 @@ public final class LivenessChecker {
         }
     }
 
+    /// Requires that all locks end, and that each transaction has all of its parts or none.
+    public void requireSettledTransactions() {
+        run(cluster.queue().now() + timeLimitNanos, cluster.transactions()::areSettled);
+        cluster.transactions().checkOutcomes();
+    }
+
     /// Requires that idle nodes release all memory for replication.
     public void requireFreedMemory() {
         run(cluster.queue().now() + timeLimitNanos, () -> bytesInUse() == 0);

@@ -63,6 +63,7 @@ public final class SimCluster {
     private final SimNetwork network;
     private final Connections connections;
     private final DataLossTracker dataLoss;
+    private final SimTransactions transactions;
     private final List<SimNode> nodes = new ArrayList<>();
     private final SortedMap<PartitionId, List<NodeId>> replicas = new TreeMap<>();
     private final Set<Incarnation> incarnations = new HashSet<>();
@@ -111,6 +112,7 @@ public final class SimCluster {
         installReleases(random.split("releases", 0));
         this.connections = new Connections(queue, network, nodes, random.split("links", 0));
         this.dataLoss = new DataLossTracker(this);
+        this.transactions = new SimTransactions(this);
         this.checksMessages = plan.seed() % 3 == 1;
         this.collidingStarts = random.split("starts", 0).chance(0.3);
     }
@@ -171,6 +173,11 @@ public final class SimCluster {
     /// {@return the tracker of replicas that have lost data}
     public DataLossTracker dataLoss() {
         return dataLoss;
+    }
+
+    /// {@return the transactions over several keys}
+    public SimTransactions transactions() {
+        return transactions;
     }
 
     /// {@return the nodes}
@@ -451,6 +458,8 @@ public final class SimCluster {
                     throw violation;
                 }
                 case EngineEvent.Outdated(_, long newer) -> onOutdated(node, newer);
+                case EngineEvent.LockOverdue overdue ->
+                        transactions.onOverdue(node, overdue.lock());
                 case EngineEvent.StorageFailed _ -> restartSoon(node);
                 case EngineEvent.TakeoverStarted(PartitionId partition, _, _) -> {
                     @Nullable Shard shard = node.shard();

@@ -132,4 +132,9 @@ final class ObservedLog implements PartitionLog {
     public LogReader reader() {
         return log.reader();
     }
+
+    @Override
+    public Optional<Entry> lastLocks() {
+        return log.lastLocks();
+    }
 }

@@ -176,7 +176,10 @@ final class SimLog implements PartitionLog {
                             + ", next is "
                             + sequenceEnd(entries.size()));
         }
-        boolean reserved = !entry.hasEvents() && bucket.disk().isKept(DiskRule.SPACE_IS_RESERVED);
+        boolean reserved =
+                !entry.hasEvents()
+                        && entry.kind() != EntryKind.LOCKS
+                        && bucket.disk().isKept(DiskRule.SPACE_IS_RESERVED);
         if (bucket.disk().isFull() && !reserved) {
             throw new StorageException(
                     StorageException.Kind.FULL, "no space on the disk of " + bucket.disk().name());
@@ -293,6 +296,14 @@ final class SimLog implements PartitionLog {
             }
         }
         return Optional.empty();
+    }
+
+    @Override
+    public Optional<Entry> lastLocks() {
+        return entries.reversed().stream()
+                .filter(entry -> entry.kind() == EntryKind.LOCKS)
+                .findFirst()
+                .map(last -> reader.entries(last.index(), last.index(), 1).getFirst());
     }
 
     @Override

@@ -70,6 +70,11 @@ public record SimPlan(
         return Math.floorMod(seed, 15) == 8;
     }
 
+    /// {@return whether some clients use transactions over several keys} No regression seed does.
+    public boolean hasTransactions() {
+        return Math.floorMod(seed, 15) == 11;
+    }
+
     /// {@return the same plan with other faults}
     public SimPlan withFaults(List<Fault> others) {
         return with(nodes, replicas, clients, appendsPerClient, faultNanos, network, others);

@@ -4,6 +4,7 @@ import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.client.QueryClient;
 import io.ridgeline.simulation.client.SimClient;
 import io.ridgeline.simulation.client.Subscriber;
+import io.ridgeline.simulation.client.TransactionClient;
 import io.ridgeline.simulation.cluster.ClientRequests;
 import io.ridgeline.simulation.cluster.FaultInjector;
 import io.ridgeline.simulation.cluster.LivenessChecker;
@@ -93,6 +94,10 @@ public final class Simulation {
         }
         for (int i = 0; i < plan.clients(); i++) {
             new SimClient(cluster, requests, i);
+            if (plan.hasTransactions()) {
+                new TransactionClient(cluster, requests, i)
+                        .start(plan.appendsPerClient() / 2, 2 * plan.thinkNanos());
+            }
             if (plan.hasQueries()) {
                 new QueryClient(cluster, requests, i)
                         .start(plan.appendsPerClient(), plan.thinkNanos());
@@ -135,6 +140,7 @@ public final class Simulation {
         List<Integer> epochCounts = liveness.epochCounts();
         liveness.runUntil(cluster.queue().now() + 6 * SECOND);
         requests.checkAnswered(2 * SECOND);
+        liveness.requireSettledTransactions();
         liveness.requireConvergence();
         liveness.requireStableEpochs(epochCounts);
         liveness.requireFreedMemory();

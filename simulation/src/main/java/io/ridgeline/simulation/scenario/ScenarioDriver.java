@@ -17,6 +17,7 @@ import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.client.QueryClient;
+import io.ridgeline.simulation.client.TransactionClient;
 import io.ridgeline.simulation.cluster.ClientRequests;
 import io.ridgeline.simulation.cluster.SimCluster;
 import io.ridgeline.simulation.cluster.SimNode;
@@ -96,6 +97,11 @@ public final class ScenarioDriver {
     /// {@return the cluster}
     public SimCluster cluster() {
         return cluster;
+    }
+
+    /// {@return a client for transactions over several keys}
+    TransactionClient transactionClient() {
+        return new TransactionClient(cluster, requests, 0);
     }
 
     /// {@return a client for queries}

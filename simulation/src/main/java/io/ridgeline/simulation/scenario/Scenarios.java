@@ -16,6 +16,7 @@ public final class Scenarios {
         all.addAll(RecoveryScenarios.all());
         all.addAll(RestoreScenarios.all());
         all.addAll(QueryScenarios.all());
+        all.addAll(TransactionScenarios.all());
         return all;
     }
 

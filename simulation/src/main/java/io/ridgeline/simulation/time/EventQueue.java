@@ -1,6 +1,7 @@
 package io.ridgeline.simulation.time;
 
 import java.util.Arrays;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The event queue, which is also the only clock. Events run in the order of their time, and of
@@ -108,5 +109,17 @@ public final class EventQueue {
         times[at] = time;
         orders[at] = order;
         events[at] = event;
+    }
+
+    /// Runs an action several times, each after a delay.
+    public void repeat(int count, LongSupplier delayNanos, Runnable action) {
+        if (count > 0) {
+            after(
+                    delayNanos.getAsLong(),
+                    () -> {
+                        action.run();
+                        repeat(count - 1, delayNanos, action);
+                    });
+        }
     }
 }

@@ -174,7 +174,10 @@ public final class Events {
         return tags;
     }
 
-    /// {@return a read-only view of the metadata}
+    /// {@return the same event with some sorted tags, for another transaction}
+public NewEvent withTags(List<Tag> tags) { return new NewEvent(id(), stream(), type(), contentType(), createdMicros(), schemaId, tags, metadata(), data()); }
+
+/// {@return a read-only view of the metadata}
     public ByteBuffer metadata() {
         return ByteBuffer.wrap(bytes, metadataOffset, metadataLength).asReadOnlyBuffer();
     }
@@ -255,7 +258,10 @@ public int purgeableBytes() { return Math.max(0, end - contentOffset - PURGED.le
         return ByteBuffer.wrap(bytes, contentOffset, end - contentOffset);
     }
 
-    /// {@return the first half of the SHA-256 of the original content}
+    /// {@return a hash of tags, metadata and data, which stays the same when the event is purged}
+public long contentHash() { return digest().getLong(); }
+
+/// {@return the first half of the SHA-256 of the original content}
     private ByteBuffer digest() {
         if (isPurged()) {
             return ByteBuffer.wrap(bytes, end - DIGEST_BYTES, DIGEST_BYTES);

@@ -1,5 +1,6 @@
 package io.ridgeline.spi.event;
 
+import java.util.UUID;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.codec.MalformedDataException;
@@ -259,7 +260,13 @@ public final class Transaction {
         return true;
     }
 
-    /// {@return whether this is a [Trim]}
+    /// {@return a cursor at the first event}
+public Events firstEvent() { Events first = events(); first.next(); return first; }
+
+/// {@return an equal transaction with bytes of its own, which can be assigned}
+public Transaction copy() { return new Transaction(Arrays.copyOfRange(bytes, offset, offset + length), 0, length, false); }
+
+/// {@return whether this is a [Trim]}
     public boolean isTrim() {
         return types.getFirst().equals(Trim.TYPE);
     }
