@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ridgeline.spi.storage.Direction;
-import java.util.concurrent.locks.LockSupport;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Condition;
+import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.HardState;
@@ -30,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -57,72 +57,111 @@ public abstract class DurableStorageContract extends EventStorageContract {
     }
 
     /// {@return whether the storage frees the space of trimmed events}
-protected boolean purgesTrimmedEvents() { return false; }
+    protected boolean purgesTrimmedEvents() {
+        return false;
+    }
 
-@Override void persist() {
-super.persist();
-long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-while (bucket.maintain() && System.nanoTime() - deadline < 0) { LockSupport.parkNanos(1_000_000); }
-reopen();
-}
+    @Override
+    void persist() {
+        super.persist();
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (bucket.maintain() && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(1_000_000);
+        }
+        reopen();
+    }
 
-@Nested class Purging {
-@Test void freesOnlyTheEventsOfConfirmedTrims() throws Exception {
-assumeTrue(purgesTrimmedEvents(), "the storage keeps trimmed events");
-List<Entry> written = new ArrayList<>();
-for (int i = 0; i < 200; i++) { written.add(appendEvents(KEY, 3, place -> event(place == 0 ? "kept" : "s", "T", List.of(COMMON), 400))); }
-trim(new StreamKey(KEY, "s"), 301);
-confirmAll();
-trim(new StreamKey(KEY, "kept"), 200);
-bucket.sync();
-long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-while (all().stream().filter(Entry::isPurged).count() < 130) {
-assertThat(System.nanoTime() - deadline).as("time to purge").isNegative();
-maintain();
-Thread.sleep(5);
-}
-storage.close();
-assertThat(provider().verify(context()).problems()).isEmpty();
-open();
-List<Entry> found = all();
-for (int i = 0; i < written.size(); i++) {
-Entry full = written.get(i);
-assertThat(found.get(i).encoded()).isIn(full.encoded(), full.purge(event -> event.stream().equals("s") && event.version() < 301).encoded());
-}
-assertThat(log.find(KEY, TestEntries.id(1))).isPresent();
-assertThat(log.reader().stream(new StreamKey(KEY, "s"), 0, Direction.FORWARD, 200, 1 << 20)).hasSize(200);
-assertThat(search(List.of(), List.of(COMMON), -1).sequences()).contains(0L, 3L, 452L, 599L);
-assertThat(log.state().condition()).isEqualTo(new Condition.Clean());
-}
+    @Nested
+    class Purging {
+        @Test
+        void freesOnlyTheEventsOfConfirmedTrims() throws Exception {
+            assumeTrue(purgesTrimmedEvents(), "the storage keeps trimmed events");
+            List<Entry> written = new ArrayList<>();
+            for (int i = 0; i < 200; i++) {
+                written.add(
+                        appendEvents(
+                                KEY,
+                                3,
+                                place ->
+                                        event(
+                                                place == 0 ? "kept" : "s",
+                                                "T",
+                                                List.of(COMMON),
+                                                400)));
+            }
+            trim(new StreamKey(KEY, "s"), 301);
+            confirmAll();
+            trim(new StreamKey(KEY, "kept"), 200);
+            bucket.sync();
+            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+            while (all().stream().filter(Entry::isPurged).count() < 130) {
+                assertThat(System.nanoTime() - deadline).as("time to purge").isNegative();
+                maintain();
+                Thread.sleep(5);
+            }
+            storage.close();
+            assertThat(provider().verify(context()).problems()).isEmpty();
+            open();
+            List<Entry> found = all();
+            for (int i = 0; i < written.size(); i++) {
+                Entry full = written.get(i);
+                assertThat(found.get(i).encoded())
+                        .isIn(
+                                full.encoded(),
+                                full.purge(event ->
+                                                event.stream().equals("s") && event.version() < 301)
+                                        .encoded());
+            }
+            assertThat(log.find(KEY, TestEntries.id(1))).isPresent();
+            assertThat(
+                            log.reader().stream(
+                                    new StreamKey(KEY, "s"), 0, Direction.FORWARD, 200, 1 << 20))
+                    .hasSize(200);
+            assertThat(search(List.of(), List.of(COMMON), -1).sequences())
+                    .contains(0L, 3L, 452L, 599L);
+            assertThat(log.state().condition()).isEqualTo(new Condition.Clean());
+        }
 
-@Test void doesNotPreventRepairs() throws Exception {
-// The number of purged events in each damaged entry, and in its copy.
-int[][] cases = {{0, 1}, {2, 0}, {1, 2}, {2, 1}};
-List<Entry> copies = new ArrayList<>();
-List<Entry> damaged = new ArrayList<>();
-for (int[] counts : cases) {
-Entry full = TestEntries.next(log, P, 1, KEY, List.of(event("s", "T", List.of(RARE), 200), event("s", "T", List.of(RARE), 200)));
-damaged.add(full.purge(event -> event.place() < counts[0]));
-copies.add(full.purge(event -> event.place() < counts[1]));
-log.append(damaged.getLast());
-appendEvents("other", 1, _ -> event("s", "T", List.of(), 1));
-bucket.sync();
-}
-persist();
-storage.close();
-for (Entry entry : damaged) { damage(data, entry.encoded()); }
-open();
-for (Entry copy : copies) {
-assertThat(kindThrownBy(() -> search(List.of("T"), List.of(), -1))).isEqualTo(Kind.DAMAGED);
-assertThat(log.repair(copy)).isTrue();
-}
-persist();
-assertThat(TestEntries.bytes(all())).containsAll(TestEntries.bytes(copies));
-assertThat(search(List.of(), List.of(RARE), -1).sequences()).contains(1L);
-}
-}
+        @Test
+        void doesNotPreventRepairs() throws Exception {
+            // The number of purged events in each damaged entry, and in its copy.
+            int[][] cases = {{0, 1}, {2, 0}, {1, 2}, {2, 1}};
+            List<Entry> copies = new ArrayList<>();
+            List<Entry> damaged = new ArrayList<>();
+            for (int[] counts : cases) {
+                Entry full =
+                        TestEntries.next(
+                                log,
+                                P,
+                                1,
+                                KEY,
+                                List.of(
+                                        event("s", "T", List.of(RARE), 200),
+                                        event("s", "T", List.of(RARE), 200)));
+                damaged.add(full.purge(event -> event.place() < counts[0]));
+                copies.add(full.purge(event -> event.place() < counts[1]));
+                log.append(damaged.getLast());
+                appendEvents("other", 1, _ -> event("s", "T", List.of(), 1));
+                bucket.sync();
+            }
+            persist();
+            storage.close();
+            for (Entry entry : damaged) {
+                damage(data, entry.encoded());
+            }
+            open();
+            for (Entry copy : copies) {
+                assertThat(kindThrownBy(() -> search(List.of("T"), List.of(), -1)))
+                        .isEqualTo(Kind.DAMAGED);
+                assertThat(log.repair(copy)).isTrue();
+            }
+            persist();
+            assertThat(TestEntries.bytes(all())).containsAll(TestEntries.bytes(copies));
+            assertThat(search(List.of(), List.of(RARE), -1).sequences()).contains(1L);
+        }
+    }
 
-@Nested
+    @Nested
     class AfterARestart {
         @Test
         void aRemovedLogIsGoneAndItsSpaceIsFreed() throws Exception {

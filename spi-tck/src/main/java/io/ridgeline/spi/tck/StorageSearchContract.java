@@ -1,167 +1,241 @@
 package io.ridgeline.spi.tck;
 
-import io.ridgeline.spi.storage.Direction;
-import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.EntryKind;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.api.Nested;
-import io.ridgeline.spi.event.NewEvent;
-import io.ridgeline.spi.event.Query;
-import io.ridgeline.spi.storage.Search;
-import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.stream.Stream;
-import io.ridgeline.spi.event.StreamKey;
-import io.ridgeline.spi.event.Tag;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ridgeline.spi.event.NewEvent;
+import io.ridgeline.spi.event.Query;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Tag;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
+import io.ridgeline.spi.storage.Search;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
 /// The part of [EventStorageContract] about searches, trims and purged entries.
-public abstract sealed class StorageSearchContract extends StorageReadContract permits EventStorageContract {
-static final String KEY = "k";
-static final Tag RARE = new Tag("kind", "rare");
-static final Tag COMMON = new Tag("kind", "common");
+public abstract sealed class StorageSearchContract extends StorageReadContract
+        permits EventStorageContract {
+    static final String KEY = "k";
+    static final Tag RARE = new Tag("kind", "rare");
+    static final Tag COMMON = new Tag("kind", "common");
 
-private long nextId;
+    private long nextId;
 
-StorageSearchContract() {}
+    StorageSearchContract() {}
 
-/// {@return whether the storage indexes types and tags, and knows if a log has trims}
-protected boolean hasQueryIndex() { return false; }
+    /// {@return whether the storage indexes types and tags, and knows if a log has trims}
+    protected boolean hasQueryIndex() {
+        return false;
+    }
 
-/// Moves all entries out of memory, as far as the storage can.
-void persist() { bucket.sync(); confirmAll(); maintain(); }
+    /// Moves all entries out of memory, as far as the storage can.
+    void persist() {
+        bucket.sync();
+        confirmAll();
+        maintain();
+    }
 
-NewEvent event(String stream, String type, List<Tag> tags, int dataBytes) { return TestEntries.event(TestEntries.id(nextId++), stream, type, tags, dataBytes); }
+    NewEvent event(String stream, String type, List<Tag> tags, int dataBytes) {
+        return TestEntries.event(TestEntries.id(nextId++), stream, type, tags, dataBytes);
+    }
 
-Entry appendEvents(String key, int count, IntFunction<NewEvent> events) {
-Entry entry = TestEntries.next(log, P, 1, key, IntStream.range(0, count).mapToObj(events).toList());
-log.append(entry);
-return entry;
-}
+    Entry appendEvents(String key, int count, IntFunction<NewEvent> events) {
+        Entry entry =
+                TestEntries.next(
+                        log, P, 1, key, IntStream.range(0, count).mapToObj(events).toList());
+        log.append(entry);
+        return entry;
+    }
 
-Entry trim(StreamKey stream, long firstVersion) {
-Entry entry = TestEntries.trim(log, P, 1, stream, firstVersion);
-log.append(entry);
-return entry;
-}
+    Entry trim(StreamKey stream, long firstVersion) {
+        Entry entry = TestEntries.trim(log, P, 1, stream, firstVersion);
+        log.append(entry);
+        return entry;
+    }
 
-SearchResult search(List<String> types, List<Tag> tags, long afterSequence) {
-Search search = new Search(KEY, new Query(List.of(new Query.Item(types, tags))), afterSequence);
-return SearchResult.of(log.reader(), search, log.state().last().index(), 1 << 20);
-}
+    SearchResult search(List<String> types, List<Tag> tags, long afterSequence) {
+        Search search =
+                new Search(KEY, new Query(List.of(new Query.Item(types, tags))), afterSequence);
+        return SearchResult.of(log.reader(), search, log.state().last().index(), 1 << 20);
+    }
 
-@Nested class Searches {
-private final SplittableRandom random = new SplittableRandom(1);
+    @Nested
+    class Searches {
+        private final SplittableRandom random = new SplittableRandom(1);
 
-/// {@return a number of which low values are common, and high ones rare}
-private int skewed() { return random.nextInt(1 << random.nextInt(7)); }
+        /// {@return a number of which low values are common, and high ones rare}
+        private int skewed() {
+            return random.nextInt(1 << random.nextInt(7));
+        }
 
-private List<Tag> tags(int count) { return Stream.generate(() -> new Tag("t", "\"é\\" + skewed())).limit(count).toList(); }
+        private List<Tag> tags(int count) {
+            return Stream.generate(() -> new Tag("t", "\"é\\" + skewed())).limit(count).toList();
+        }
 
-private void appendRandom(int count) {
-for (int i = 0; i < count; i++) {
-String key = random.nextInt(5) == 0 ? "other" : KEY;
-appendEvents(key, 1 + random.nextInt(4), _ -> event(random.nextInt(4) == 0 ? "s" : key, "T" + skewed(), tags(random.nextInt(3)), 1));
-if (i % 200 == 0) { TestEntries.append(log, P, 1, EntryKind.EPOCH_START, ""); }
-}
-}
+        private void appendRandom(int count) {
+            for (int i = 0; i < count; i++) {
+                String key = random.nextInt(5) == 0 ? "other" : KEY;
+                appendEvents(
+                        key,
+                        1 + random.nextInt(4),
+                        _ ->
+                                event(
+                                        random.nextInt(4) == 0 ? "s" : key,
+                                        "T" + skewed(),
+                                        tags(random.nextInt(3)),
+                                        1));
+                if (i % 200 == 0) {
+                    TestEntries.append(log, P, 1, EntryKind.EPOCH_START, "");
+                }
+            }
+        }
 
-private Query.Item item() { return new Query.Item(Stream.generate(() -> "T" + skewed()).limit(random.nextInt(3)).toList(), tags(random.nextInt(3))); }
+        private Query.Item item() {
+            return new Query.Item(
+                    Stream.generate(() -> "T" + skewed()).limit(random.nextInt(3)).toList(),
+                    tags(random.nextInt(3)));
+        }
 
-private void compareWithScan() {
-List<Entry> entries = all();
-for (int i = 0; i < 24; i++) {
-Query query = new Query(Stream.generate(this::item).limit(i == 0 ? 64 : 1 + i % 2).toList());
-Search search = new Search(KEY, query, i % 3 == 0 ? -1 : random.nextLong(log.state().nextSequence()));
-int lastIndex = random.nextBoolean() ? entries.size() : random.nextInt(entries.size());
-if (random.nextBoolean()) { log.prefetch(search); }
-assertThat(SearchResult.of(log.reader(), search, lastIndex, 4_096 << random.nextInt(8)).sequences()).as("%s up to %d", search, lastIndex).isEqualTo(SearchResult.scan(entries.subList(0, lastIndex), search));
-}
-}
+        private void compareWithScan() {
+            List<Entry> entries = all();
+            for (int i = 0; i < 24; i++) {
+                Query query =
+                        new Query(
+                                Stream.generate(this::item)
+                                        .limit(i == 0 ? 64 : 1 + i % 2)
+                                        .toList());
+                Search search =
+                        new Search(
+                                KEY,
+                                query,
+                                i % 3 == 0 ? -1 : random.nextLong(log.state().nextSequence()));
+                int lastIndex =
+                        random.nextBoolean() ? entries.size() : random.nextInt(entries.size());
+                if (random.nextBoolean()) {
+                    log.prefetch(search);
+                }
+                assertThat(
+                                SearchResult.of(
+                                                log.reader(),
+                                                search,
+                                                lastIndex,
+                                                4_096 << random.nextInt(8))
+                                        .sequences())
+                        .as("%s up to %d", search, lastIndex)
+                        .isEqualTo(SearchResult.scan(entries.subList(0, lastIndex), search));
+            }
+        }
 
-@Test void findTheSameEventsAsAScan() {
-assertThat(search(List.of(), List.of(), -1).sequences()).isEmpty();
-appendRandom(800);
-compareWithScan();
-persist();
-appendRandom(100);
-bucket.sync();
-log.truncateAfter(log.state().last().index() - 50);
-appendRandom(50);
-compareWithScan();
-}
+        @Test
+        void findTheSameEventsAsAScan() {
+            assertThat(search(List.of(), List.of(), -1).sequences()).isEmpty();
+            appendRandom(800);
+            compareWithScan();
+            persist();
+            appendRandom(100);
+            bucket.sync();
+            log.truncateAfter(log.state().last().index() - 50);
+            appendRandom(50);
+            compareWithScan();
+        }
 
-@Test void seeChangesAfterAPrefetch() {
-appendEvents(KEY, 1, _ -> event("s", "T", List.of(), 1));
-persist();
-log.prefetch(new Search(KEY, Query.ALL, -1));
-assertThat(search(List.of(), List.of(), -1).sequences()).containsExactly(0L);
-appendEvents(KEY, 1, _ -> event("s", "T", List.of(), 1));
-assertThat(search(List.of(), List.of(), -1).sequences()).containsExactly(0L, 1L);
-assertThat(search(List.of(), List.of(), 1).sequences()).isEmpty();
-log.format();
-assertThat(search(List.of(), List.of(), -1).sequences()).isEmpty();
-}
+        @Test
+        void seeChangesAfterAPrefetch() {
+            appendEvents(KEY, 1, _ -> event("s", "T", List.of(), 1));
+            persist();
+            log.prefetch(new Search(KEY, Query.ALL, -1));
+            assertThat(search(List.of(), List.of(), -1).sequences()).containsExactly(0L);
+            appendEvents(KEY, 1, _ -> event("s", "T", List.of(), 1));
+            assertThat(search(List.of(), List.of(), -1).sequences()).containsExactly(0L, 1L);
+            assertThat(search(List.of(), List.of(), 1).sequences()).isEmpty();
+            log.format();
+            assertThat(search(List.of(), List.of(), -1).sequences()).isEmpty();
+        }
 
-@Test void examineFewEventsWithAnIndex() {
-assumeTrue(hasQueryIndex(), "the storage scans");
-for (int i = 0; i < 30; i++) { appendEvents(KEY, 100, _ -> event(KEY, "Common", List.of(COMMON), 1)); }
-appendEvents(KEY, 1, _ -> event(KEY, "Rare", List.of(COMMON, RARE), 1));
-appendEvents("other", 100, _ -> event("s", "Rare", List.of(COMMON, RARE), 1));
-assertThatFewAreExamined();
-persist();
-assertThatFewAreExamined();
-}
+        @Test
+        void examineFewEventsWithAnIndex() {
+            assumeTrue(hasQueryIndex(), "the storage scans");
+            for (int i = 0; i < 30; i++) {
+                appendEvents(KEY, 100, _ -> event(KEY, "Common", List.of(COMMON), 1));
+            }
+            appendEvents(KEY, 1, _ -> event(KEY, "Rare", List.of(COMMON, RARE), 1));
+            appendEvents("other", 100, _ -> event("s", "Rare", List.of(COMMON, RARE), 1));
+            assertThatFewAreExamined();
+            persist();
+            assertThatFewAreExamined();
+        }
 
-private void assertThatFewAreExamined() {
-for (SearchResult result : List.of(search(List.of(), List.of(COMMON, RARE), -1), search(List.of("Common", "Rare"), List.of(RARE), -1), search(List.of("Rare"), List.of(COMMON), 1_000), search(List.of(), List.of(), 2_999))) {
-assertThat(result.sequences()).containsExactly(3_000L);
-assertThat(result.examined()).isLessThan(10);
-}
-assertThat(search(List.of("Rare"), List.of(), -1).examined()).isLessThan(1_100);
-SearchResult all = search(List.of(), List.of(), -1);
-assertThat(all.sequences()).hasSize(3_001);
-assertThat(all.examined()).isLessThan(3_100);
-assertThat(all.examinedMax()).isLessThanOrEqualTo(1_100);
-}
-}
+        private void assertThatFewAreExamined() {
+            for (SearchResult result :
+                    List.of(
+                            search(List.of(), List.of(COMMON, RARE), -1),
+                            search(List.of("Common", "Rare"), List.of(RARE), -1),
+                            search(List.of("Rare"), List.of(COMMON), 1_000),
+                            search(List.of(), List.of(), 2_999))) {
+                assertThat(result.sequences()).containsExactly(3_000L);
+                assertThat(result.examined()).isLessThan(10);
+            }
+            assertThat(search(List.of("Rare"), List.of(), -1).examined()).isLessThan(1_100);
+            SearchResult all = search(List.of(), List.of(), -1);
+            assertThat(all.sequences()).hasSize(3_001);
+            assertThat(all.examined()).isLessThan(3_100);
+            assertThat(all.examinedMax()).isLessThanOrEqualTo(1_100);
+        }
+    }
 
-@Nested class Trims {
-@Test void areFoundUpToTheLastIndex() {
-StreamKey stream = new StreamKey(KEY, "s".repeat(512));
-Set<StreamKey> streams = Set.of(stream, new StreamKey("other", stream.stream()));
-appendEvents(KEY, 5, _ -> event(stream.stream(), "T", List.of(), 1));
-persist();
-assertThat(hasQueryIndex() && log.reader().mayHaveTrims()).isFalse();
-trim(stream, 1);
-assertThat(log.reader().mayHaveTrims()).isTrue();
-trim(stream, 2);
-persist();
-assertThat(log.reader().mayHaveTrims()).isTrue();
-trim(stream, 3);
-assertThat(log.reader().firstVersions(streams, 1)).isEmpty();
-for (long index = 2; index <= 4; index++) { assertThat(log.reader().firstVersions(streams, index)).isEqualTo(Map.of(stream, index - 1)); }
-assertThat(log.reader().transactions(0, Direction.FORWARD, 4, 1 << 20)).hasSize(4);
-log.truncateAfter(3);
-assertThat(log.reader().firstVersions(streams, 4)).isEqualTo(Map.of(stream, 2L));
-log.format();
-assertThat(log.reader().firstVersions(streams, 4)).isEmpty();
-}
+    @Nested
+    class Trims {
+        @Test
+        void areFoundUpToTheLastIndex() {
+            StreamKey stream = new StreamKey(KEY, "s".repeat(512));
+            Set<StreamKey> streams = Set.of(stream, new StreamKey("other", stream.stream()));
+            appendEvents(KEY, 5, _ -> event(stream.stream(), "T", List.of(), 1));
+            persist();
+            assertThat(hasQueryIndex() && log.reader().mayHaveTrims()).isFalse();
+            trim(stream, 1);
+            assertThat(log.reader().mayHaveTrims()).isTrue();
+            trim(stream, 2);
+            persist();
+            assertThat(log.reader().mayHaveTrims()).isTrue();
+            trim(stream, 3);
+            assertThat(log.reader().firstVersions(streams, 1)).isEmpty();
+            for (long index = 2; index <= 4; index++) {
+                assertThat(log.reader().firstVersions(streams, index))
+                        .isEqualTo(Map.of(stream, index - 1));
+            }
+            assertThat(log.reader().transactions(0, Direction.FORWARD, 4, 1 << 20)).hasSize(4);
+            log.truncateAfter(3);
+            assertThat(log.reader().firstVersions(streams, 4)).isEqualTo(Map.of(stream, 2L));
+            log.format();
+            assertThat(log.reader().firstVersions(streams, 4)).isEmpty();
+        }
 
-@Test void mayFollowEntriesThatArePurgedAlready() {
-NewEvent gone = event("s", "T", List.of(RARE), 200);
-Entry purged = TestEntries.next(log, P, 1, KEY, List.of(gone, event("s", "T", List.of(RARE), 200))).purge(event -> event.version() == 0);
-log.append(purged);
-persist();
-assertThat(TestEntries.bytes(all())).containsExactly(purged.encoded());
-assertThat(log.find(KEY, gone.id())).isPresent();
-assertThat(log.lastVersion(new StreamKey(KEY, "s"))).isEqualTo(1);
-assertThat(search(List.of(), List.of(RARE), -1).sequences()).containsExactly(1L);
-}
-}
+        @Test
+        void mayFollowEntriesThatArePurgedAlready() {
+            NewEvent gone = event("s", "T", List.of(RARE), 200);
+            Entry purged =
+                    TestEntries.next(
+                                    log,
+                                    P,
+                                    1,
+                                    KEY,
+                                    List.of(gone, event("s", "T", List.of(RARE), 200)))
+                            .purge(event -> event.version() == 0);
+            log.append(purged);
+            persist();
+            assertThat(TestEntries.bytes(all())).containsExactly(purged.encoded());
+            assertThat(log.find(KEY, gone.id())).isPresent();
+            assertThat(log.lastVersion(new StreamKey(KEY, "s"))).isEqualTo(1);
+            assertThat(search(List.of(), List.of(RARE), -1).sequences()).containsExactly(1L);
+        }
+    }
 }

@@ -1,11 +1,11 @@
 package io.ridgeline.spi.tck;
 
-import io.ridgeline.spi.event.Tag;
-import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.LogPosition;
@@ -40,23 +40,40 @@ public final class TestEntries {
     }
 
     /// {@return an event with a type, tags, and data that has no zeros}
-public static NewEvent event(UUID id, String stream, String type, List<Tag> tags, int dataBytes) {
-ByteBuffer data = ByteBuffer.wrap("x".repeat(dataBytes).getBytes(StandardCharsets.UTF_8));
-return new NewEvent(id, stream, type, "", 0, 0, tags.stream().sorted().distinct().toList(), ByteBuffer.allocate(0), data);
-}
+    public static NewEvent event(
+            UUID id, String stream, String type, List<Tag> tags, int dataBytes) {
+        ByteBuffer data = ByteBuffer.wrap("x".repeat(dataBytes).getBytes(StandardCharsets.UTF_8));
+        return new NewEvent(
+                id,
+                stream,
+                type,
+                "",
+                0,
+                0,
+                tags.stream().sorted().distinct().toList(),
+                ByteBuffer.allocate(0),
+                data);
+    }
 
-/// {@return an entry with a trim, which can be appended to a log next}
-///
-/// @param firstVersion the first version that remains
-public static Entry trim(PartitionLog log, PartitionId partition, long epoch, StreamKey stream, long firstVersion) {
-long sequence = log.state().nextSequence();
-Transaction transaction = new Trim(stream, firstVersion - 1, 0).toTransaction(new UUID(epoch, sequence), 0);
-transaction.assign(sequence, new long[] {log.lastVersion(Trim.streamOf(stream)) + 1});
-Trim.assign(transaction, firstVersion);
-return Entry.of(partition, new LogPosition(log.state().last().index() + 1, epoch), transaction);
-}
+    /// {@return an entry with a trim, which can be appended to a log next}
+    ///
+    /// @param firstVersion the first version that remains
+    public static Entry trim(
+            PartitionLog log,
+            PartitionId partition,
+            long epoch,
+            StreamKey stream,
+            long firstVersion) {
+        long sequence = log.state().nextSequence();
+        Transaction transaction =
+                new Trim(stream, firstVersion - 1, 0).toTransaction(new UUID(epoch, sequence), 0);
+        transaction.assign(sequence, new long[] {log.lastVersion(Trim.streamOf(stream)) + 1});
+        Trim.assign(transaction, firstVersion);
+        return Entry.of(
+                partition, new LogPosition(log.state().last().index() + 1, epoch), transaction);
+    }
 
-/// {@return the event id for a number, which is always the same}
+    /// {@return the event id for a number, which is always the same}
     public static UUID id(long number) {
         return new UUID(0x0190_0000_0000_7000L + number, 0x8000_0000_0000_0000L | number * 31);
     }

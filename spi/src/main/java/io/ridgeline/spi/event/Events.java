@@ -248,9 +248,11 @@ public final class Events {
     }
 
     /// {@return the number of bytes by which a purge would shorten the content of the event}
-public int purgeableBytes() { return Math.max(0, end - contentOffset - PURGED.length - DIGEST_BYTES); }
+    public int purgeableBytes() {
+        return Math.max(0, end - contentOffset - PURGED.length - DIGEST_BYTES);
+    }
 
-/// {@return tags, metadata, data and extension, which are adjacent and have a single encoding}
+    /// {@return tags, metadata, data and extension, which are adjacent and have a single encoding}
     private ByteBuffer content() {
         return ByteBuffer.wrap(bytes, contentOffset, end - contentOffset);
     }

@@ -1,9 +1,9 @@
 package io.ridgeline.storage.file;
 
-import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
@@ -49,7 +49,8 @@ final class Bucket implements LogBucket {
     private final LogWriter writer;
     private final BucketIndex index;
     private final IndexCompactor compactor;
-    private final TrimmedSpace trimmedSpace; private final SegmentCompactor segmentCompactor;
+    private final TrimmedSpace trimmedSpace;
+    private final SegmentCompactor segmentCompactor;
     private final Maintenance maintenance;
     private final Watermarks watermarks;
     private final NavigableMap<PartitionId, Log> logs = new TreeMap<>();
@@ -63,7 +64,8 @@ final class Bucket implements LogBucket {
     /// Whether a log was removed or formatted since the last sync.
     private boolean hasDroppedLog;
 
-    private int nextLogId = 1; private boolean hasTrimmedFormat;
+    private int nextLogId = 1;
+    private boolean hasTrimmedFormat;
     private @Nullable String failure;
     private volatile boolean closed;
 
@@ -113,8 +115,10 @@ final class Bucket implements LogBucket {
                         () -> syncedEnd,
                         entries::repairs,
                         spareTables);
-        this.trimmedSpace = new TrimmedSpace(folder); this.segmentCompactor =
-                new SegmentCompactor(folder, segments, trimmedSpace, () -> Location.segment(syncedEnd));
+        this.trimmedSpace = new TrimmedSpace(folder);
+        this.segmentCompactor =
+                new SegmentCompactor(
+                        folder, segments, trimmedSpace, () -> Location.segment(syncedEnd));
         this.maintenance = new Maintenance(folder, preallocator, compactor, segmentCompactor);
         this.watermarks = new Watermarks(folder.disk(), folder.path(), watermarkChange);
         reserveLogIds(manifest.dropped().ids().length());
@@ -168,17 +172,21 @@ final class Bucket implements LogBucket {
     }
 
     /// Adds an entry of a client to the log. The disk reserve stays free.
-///
-/// @return the location of the record
-long putClientEntry(Log log, Entry entry) {
-if (!hasTrimmedFormat && (entry.kind() == EntryKind.TRIM || entry.isPurged())) {
-try { FileStorage.raiseFormat(folder.disk(), FileStorage.TRIMMED_FORMAT_VERSION); }
-catch (Disk.FullException e) { throw FileStorage.failed("cannot raise the format version", e); }
-catch (IOException e) { throw fail(e); }
-hasTrimmedFormat = true;
-}
-return put(log, entry.encoded(), false, true);
-}
+    ///
+    /// @return the location of the record
+    long putClientEntry(Log log, Entry entry) {
+        if (!hasTrimmedFormat && (entry.kind() == EntryKind.TRIM || entry.isPurged())) {
+            try {
+                FileStorage.raiseFormat(folder.disk(), FileStorage.TRIMMED_FORMAT_VERSION);
+            } catch (Disk.FullException e) {
+                throw FileStorage.failed("cannot raise the format version", e);
+            } catch (IOException e) {
+                throw fail(e);
+            }
+            hasTrimmedFormat = true;
+        }
+        return put(log, entry.encoded(), false, true);
+    }
 
     /// Adds a record to the log. It may use the disk reserve.
     ///
@@ -321,9 +329,11 @@ return put(log, entry.encoded(), false, true);
         index.synced();
         entries.synced();
         if (hasDroppedLog) {
-            hasDroppedLog = false; trimmedSpace.drop(unusedLogIds());
+            hasDroppedLog = false;
+            trimmedSpace.drop(unusedLogIds());
             segmentCompactor.drop(unusedLogIds());
-        } maintenance.limitIndexMemory();
+        }
+        maintenance.limitIndexMemory();
     }
 
     @Override
@@ -355,9 +365,11 @@ return put(log, entry.encoded(), false, true);
     }
 
     /// Lets the background free the space of a log's trimmed events.
-void allowPurge(TrimmedLog log) { trimmedSpace.update(log); }
+    void allowPurge(TrimmedLog log) {
+        trimmedSpace.update(log);
+    }
 
-void watermarkChanged() {
+    void watermarkChanged() {
         watermarks.changed();
     }
 

@@ -52,9 +52,11 @@ final class EntryReader {
         unwritten.clear();
     }
 
-    boolean isRepaired(long entryRef) { return repairs.containsKey(entryRef); }
+    boolean isRepaired(long entryRef) {
+        return repairs.containsKey(entryRef);
+    }
 
-List<EntryLocation> repairs() {
+    List<EntryLocation> repairs() {
         return List.copyOf(repairs.values());
     }
 
@@ -184,10 +186,18 @@ List<EntryLocation> repairs() {
         }
         try {
             Entry entry = Entry.decode(bytes.slice(offset, length));
-            if (entry.index() != index || (partition != null && !entry.partition().equals(partition))) { return null; }
-if (entry.lengthBytes() == length) { return entry; }
-// Purged after it was indexed. A copy does not keep the padding after it in memory.
-return entry.isPurged() ? Entry.decode(ByteBuffer.allocate(entry.lengthBytes()).put(entry.encoded()).flip()) : null;
+            if (entry.index() != index
+                    || (partition != null && !entry.partition().equals(partition))) {
+                return null;
+            }
+            if (entry.lengthBytes() == length) {
+                return entry;
+            }
+            // Purged after it was indexed. A copy does not keep the padding after it in memory.
+            return entry.isPurged()
+                    ? Entry.decode(
+                            ByteBuffer.allocate(entry.lengthBytes()).put(entry.encoded()).flip())
+                    : null;
         } catch (MalformedDataException e) {
             return null;
         }

@@ -1,7 +1,5 @@
 package io.ridgeline.storage.file;
 
-import io.ridgeline.spi.storage.Search;
-import io.ridgeline.spi.storage.support.SearchPlan;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
@@ -10,8 +8,10 @@ import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
+import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.support.KnownDamage;
+import io.ridgeline.spi.storage.support.SearchPlan;
 import io.ridgeline.storage.file.index.DamagedIndexException;
 import io.ridgeline.storage.file.index.EntryLocations;
 import io.ridgeline.storage.file.index.PartitionIndex;
@@ -284,36 +284,52 @@ final class FileLogReader implements LogReader {
 
     // Searches and trims.
 
-@Override public Search.Page search(Search search, long lastIndex, int bytesMax) {
-return query(() -> {
-// A missing entry has no postings, so the search must not pass it.
-long missing = index.firstMissingAfter(search.afterSequence());
-if (missing < 0 || missing > lastIndex) { return searchIndex(search, lastIndex, bytesMax); }
-Search.Page page = searchIndex(search, missing - 1, bytesMax);
-if (page.candidates().isEmpty()) { throw damaged(missing, Location.MISSING); }
-return new Search.Page(page.candidates(), page.lastSequence(), page.examined(), false);
-});
-}
+    @Override
+    public Search.Page search(Search search, long lastIndex, int bytesMax) {
+        return query(() -> {
+            // A missing entry has no postings, so the search must not pass it.
+            long missing = index.firstMissingAfter(search.afterSequence());
+            if (missing < 0 || missing > lastIndex) {
+                return searchIndex(search, lastIndex, bytesMax);
+            }
+            Search.Page page = searchIndex(search, missing - 1, bytesMax);
+            if (page.candidates().isEmpty()) {
+                throw damaged(missing, Location.MISSING);
+            }
+            return new Search.Page(page.candidates(), page.lastSequence(), page.examined(), false);
+        });
+    }
 
-private Search.Page searchIndex(Search search, long lastIndex, int bytesMax) {
-@Nullable SearchPlan plan = index.plan(search, lastIndex);
-if (plan == null) { return Search.Page.END; }
-EntryLocations locations = new EntryLocations(bytesMax);
-index.findCandidates(plan.candidates(), locations);
-List<Entry> found = read(locations);
-// A hash that another log shares can lead to an entry without events.
-return found.stream().allMatch(Entry::hasEvents) ? plan.page(found, Entry::index) : LogReader.super.search(search, lastIndex, bytesMax);
-}
+    private Search.Page searchIndex(Search search, long lastIndex, int bytesMax) {
+        @Nullable SearchPlan plan = index.plan(search, lastIndex);
+        if (plan == null) {
+            return Search.Page.END;
+        }
+        EntryLocations locations = new EntryLocations(bytesMax);
+        index.findCandidates(plan.candidates(), locations);
+        List<Entry> found = read(locations);
+        // A hash that another log shares can lead to an entry without events.
+        return found.stream().allMatch(Entry::hasEvents)
+                ? plan.page(found, Entry::index)
+                : LogReader.super.search(search, lastIndex, bytesMax);
+    }
 
-@Override public boolean mayHaveTrims() { return index.mayHaveTrims(); }
+    @Override
+    public boolean mayHaveTrims() {
+        return index.mayHaveTrims();
+    }
 
-/// {@return the first entry in a range that may be a trim; −1 if there is none}
-long nextTrim(long firstIndex, long lastIndex) { return query(() -> index.nextTrim(firstIndex, lastIndex)); }
+    /// {@return the first entry in a range that may be a trim; −1 if there is none}
+    long nextTrim(long firstIndex, long lastIndex) {
+        return query(() -> index.nextTrim(firstIndex, lastIndex));
+    }
 
-/// {@return the segment of an entry, which must exist}
-long segmentOf(long entryIndex) { return query(() -> Location.segment(locate(entryIndex).location(0))); }
+    /// {@return the segment of an entry, which must exist}
+    long segmentOf(long entryIndex) {
+        return query(() -> Location.segment(locate(entryIndex).location(0)));
+    }
 
-// Queries by event id.
+    // Queries by event id.
 
     /// {@return whether the log may have one of a transaction's events}
     boolean mayContainAny(Transaction transaction) {

@@ -34,15 +34,16 @@ public final class FileStorage implements EventStorage {
     /// Rises with each change that older versions cannot read.
     ///
     /// A new index file does not raise it. If a run lacks a file, the next start rebuilds the index
-    /// from the log; older versions delete files that they do not know. 
+    /// from the log; older versions delete files that they do not know.
     static final int FORMAT_VERSION = 2;
 
     /// The version from the first compacted segment on. Until then, older releases can read the
     /// data.
     static final int COMPACTED_FORMAT_VERSION = 3;
 
-/// The version from the first trim or purged entry on, which a log has only once its upgrade is finished.
-static final int TRIMMED_FORMAT_VERSION = 4;
+    /// The version from the first trim or purged entry on, which a log has only once its upgrade is
+    /// finished.
+    static final int TRIMMED_FORMAT_VERSION = 4;
 
     private static final int VALUE_BYTES_MAX = 1 << 20;
     private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,64}");
@@ -167,7 +168,10 @@ static final int TRIMMED_FORMAT_VERSION = 4;
 
     /// Raises the format version, since older releases would take the new data for damage.
     /// Synchronized because all buckets share the file.
-    static synchronized void raiseFormat(Disk disk, int versionMin) throws IOException { ByteBuffer version = ByteBuffer.allocate(4).putInt(0, versionMin); @Nullable ByteBuffer current = ChecksummedFile.read(disk, FORMAT); if (current != null && current.getInt(0) >= versionMin) {
+    static synchronized void raiseFormat(Disk disk, int versionMin) throws IOException {
+        ByteBuffer version = ByteBuffer.allocate(4).putInt(0, versionMin);
+        @Nullable ByteBuffer current = ChecksummedFile.read(disk, FORMAT);
+        if (current != null && current.getInt(0) >= versionMin) {
             // An earlier attempt may have failed at this point.
             disk.syncFolder("");
         } else {

@@ -1,6 +1,5 @@
 package io.ridgeline.storage.file;
 
-import java.util.function.Function;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -21,6 +20,7 @@ import io.ridgeline.storage.file.segment.Records;
 import io.ridgeline.storage.file.segment.SegmentHeader;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The log of one partition. Only for the bucket's owner, except for its [#reader].
@@ -315,19 +315,24 @@ final class Log implements PartitionLog {
     }
 
     /// Notes that a watermark is on disk.
-void watermarkSaved(long lastIndex) {
-if (index.mayHaveTrims()) { bucket.allowPurge(new TrimmedLog(this, logId(), storageId, lastIndex)); }
-}
+    void watermarkSaved(long lastIndex) {
+        if (index.mayHaveTrims()) {
+            bucket.allowPurge(new TrimmedLog(this, logId(), storageId, lastIndex));
+        }
+    }
 
-/// Runs a query unless the log was formatted or removed. Any thread may call it.
-<T> T read(int expectedLogId, Function<FileLogReader, T> query) {
-return sharedReader.query(() -> {
-if (logId() != expectedLogId) { throw new StorageException(StorageException.Kind.REMOVED, "partition " + partition + " was formatted"); }
-return query.apply(reader);
-});
-}
+    /// Runs a query unless the log was formatted or removed. Any thread may call it.
+    <T> T read(int expectedLogId, Function<FileLogReader, T> query) {
+        return sharedReader.query(() -> {
+            if (logId() != expectedLogId) {
+                throw new StorageException(
+                        StorageException.Kind.REMOVED, "partition " + partition + " was formatted");
+            }
+            return query.apply(reader);
+        });
+    }
 
-// Recovery.
+    // Recovery.
 
     /// Begins with the entries that are in sorted runs. They are confirmed.
     void loadRuns(LogPosition savedWatermark) {
@@ -447,7 +452,10 @@ return query.apply(reader);
         for (long missing = nextMissing(0); missing >= 0; missing = nextMissing(missing + 1)) {
             damage.add(missing);
         }
-        durable = last; updateFlushLimit(); watermarkSaved(watermark.index()); }
+        durable = last;
+        updateFlushLimit();
+        watermarkSaved(watermark.index());
+    }
 
     // Placeholders for lost entries.
 

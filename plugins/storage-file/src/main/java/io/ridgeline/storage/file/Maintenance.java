@@ -1,6 +1,5 @@
 package io.ridgeline.storage.file;
 
-import java.util.concurrent.locks.ReentrantLock;
 import io.ridgeline.storage.file.disk.ChecksummedFile;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.index.DamagedIndexException;
@@ -9,6 +8,7 @@ import io.ridgeline.storage.file.manifest.BucketFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// The background work of a bucket: it preallocates the next segment, and compacts the index and
@@ -26,11 +26,11 @@ final class Maintenance implements AutoCloseable {
     private final SegmentPreallocator preallocator;
     private final IndexCompactor compactor;
     private final SegmentCompactor segmentCompactor;
-    
-/// Guards the index compactor. Fair, so that the owner waits for one step at most.
-private final ReentrantLock indexLock = new ReentrantLock(true);
 
-private volatile long retryAt;
+    /// Guards the index compactor. Fair, so that the owner waits for one step at most.
+    private final ReentrantLock indexLock = new ReentrantLock(true);
+
+    private volatile long retryAt;
     private volatile boolean isWaiting;
     private volatile boolean closed;
     private volatile boolean isIndexDamaged;
@@ -114,31 +114,51 @@ private volatile long retryAt;
         return hasWorked;
     }
 
-    /// Flushes the index in the owner's thread if the background cannot keep up. This backpressure limits the memory that events with many tags take.
-void limitIndexMemory() {
-if (compactor.isFlushOverdue() && !isPaused()) { compactIndex(); }
-}
+    /// Flushes the index in the owner's thread if the background cannot keep up. This backpressure
+    /// limits the memory that events with many tags take.
+    void limitIndexMemory() {
+        if (compactor.isFlushOverdue() && !isPaused()) {
+            compactIndex();
+        }
+    }
 
-private boolean prepareWrites() {
-try { return preallocator.step() || compactIndex(); }
-catch (IOException e) { pause(); return false; }
-}
+    private boolean prepareWrites() {
+        try {
+            return preallocator.step() || compactIndex();
+        } catch (IOException e) {
+            pause();
+            return false;
+        }
+    }
 
-private boolean compactIndex() {
-indexLock.lock();
-try { return !isIndexDamaged && compactor.step(); }
-catch (IOException e) { pause(); return false; }
-catch (DamagedIndexException e) { compactor.abandonMerge(); indexIsDamaged(); return false; }
-finally { indexLock.unlock(); }
-}
+    private boolean compactIndex() {
+        indexLock.lock();
+        try {
+            return !isIndexDamaged && compactor.step();
+        } catch (IOException e) {
+            pause();
+            return false;
+        } catch (DamagedIndexException e) {
+            compactor.abandonMerge();
+            indexIsDamaged();
+            return false;
+        } finally {
+            indexLock.unlock();
+        }
+    }
 
-/// Waits after a failure. Usually the disk is full. Until there is space, allocated segments and the index in memory suffice.
-private void pause() {
-indexLock.lock();
-try { compactor.abandonMerge(); } finally { indexLock.unlock(); }
-retryAt = disk.nanoTime() + RETRY_NANOS;
-isWaiting = true;
-}
+    /// Waits after a failure. Usually the disk is full. Until there is space, allocated segments
+    /// and the index in memory suffice.
+    private void pause() {
+        indexLock.lock();
+        try {
+            compactor.abandonMerge();
+        } finally {
+            indexLock.unlock();
+        }
+        retryAt = disk.nanoTime() + RETRY_NANOS;
+        isWaiting = true;
+    }
 
     /// Lets the next start rebuild the index. Any thread may call it.
     void indexIsDamaged() {

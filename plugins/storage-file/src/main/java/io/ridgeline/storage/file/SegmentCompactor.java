@@ -1,8 +1,5 @@
 package io.ridgeline.storage.file;
 
-import java.util.HashMap;
-import java.util.Map;
-import java.io.Writer;
 import io.ridgeline.storage.file.disk.ChecksummedFile;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.DiskFile;
@@ -14,19 +11,24 @@ import io.ridgeline.storage.file.segment.EntryEraser;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Frees the disk space of dropped logs and trimmed events: replaces full segments, one at a time, by copies without them (decisions 23 and 32). For one thread at a time, except for [#drop] and [#isDue].
+/// Frees the disk space of dropped logs and trimmed events: replaces full segments, one at a time,
+/// by copies without them (decisions 23 and 32). For one thread at a time, except for [#drop] and
+/// [#isDue].
 ///
 /// A segment and its copy are equivalent for all other events, so a crash may leave either one.
 final class SegmentCompactor implements AutoCloseable {
     /// A segment is rewritten if dropped logs take at least this share of its file.
     private static final double DROPPED_SHARE_MIN = 0.05;
 
-/// The same for trimmed events. Trims recur, so this limits the write amplification: at most four bytes are written for each one that is freed.
-private static final double TRIMMED_SHARE_MIN = 0.2;
+    /// The same for trimmed events. Trims recur, so this limits the write amplification: at most
+    /// four bytes are written for each one that is freed.
+    private static final double TRIMMED_SHARE_MIN = 0.2;
 
     /// The size of a step. While the disk writes one, the syncs of the writer wait.
     private static final int STEP_BYTES = 1 << 20;
@@ -36,13 +38,14 @@ private static final double TRIMMED_SHARE_MIN = 0.2;
     private final BucketFolder folder;
     private final Disk disk;
     private final SegmentFileCache segments;
-    private final TrimmedSpace trimmed; private final LongSupplier openSegment;
+    private final TrimmedSpace trimmed;
+    private final LongSupplier openSegment;
 
-/// The sizes of the files of full segments with trimmed events.
-private final Map<Long, Long> storedSizes = new HashMap<>();
+    /// The sizes of the files of full segments with trimmed events.
+    private final Map<Long, Long> storedSizes = new HashMap<>();
 
-/// No segment before this one has enough trimmed events for a rewrite.
-private volatile long checkedEnd;
+    /// No segment before this one has enough trimmed events for a rewrite.
+    private volatile long checkedEnd;
 
     /// The ids of dropped logs, until they are in the manifest.
     private final AtomicReference<@Nullable BitSet> unsaved = new AtomicReference<>();
@@ -51,7 +54,12 @@ private volatile long checkedEnd;
     private volatile @Nullable Rewrite rewrite;
 
     /// @param openSegment the segment of the last sync; earlier ones never change
-    SegmentCompactor(BucketFolder folder, SegmentFileCache segments, TrimmedSpace trimmed, LongSupplier openSegment) { this.trimmed = trimmed;
+    SegmentCompactor(
+            BucketFolder folder,
+            SegmentFileCache segments,
+            TrimmedSpace trimmed,
+            LongSupplier openSegment) {
+        this.trimmed = trimmed;
         this.folder = folder;
         this.disk = folder.disk();
         this.segments = segments;
@@ -67,23 +75,33 @@ private volatile long checkedEnd;
     }
 
     /// {@return whether [#step] has work to do}
-    boolean isDue() { return isRewriteDue() || trimmed.isDue(); }
+    boolean isDue() {
+        return isRewriteDue() || trimmed.isDue();
+    }
 
-private boolean isRewriteDue() {
-boolean isCheckDue = trimmed.hasLogs() && checkedEnd < openSegment.getAsLong();
-return (unsaved.get() != null || rewrite != null || hasDroppedEntries() || isCheckDue) && disk.nanoTime() - retryAt >= 0;
-}
+    private boolean isRewriteDue() {
+        boolean isCheckDue = trimmed.hasLogs() && checkedEnd < openSegment.getAsLong();
+        return (unsaved.get() != null || rewrite != null || hasDroppedEntries() || isCheckDue)
+                && disk.nanoTime() - retryAt >= 0;
+    }
 
-private boolean hasDroppedEntries() {
-DroppedLogs dropped = folder.manifest().dropped();
-return dropped.nextSegment() <= Math.min(dropped.lastSegment(), openSegment.getAsLong() - 1);
-}
+    private boolean hasDroppedEntries() {
+        DroppedLogs dropped = folder.manifest().dropped();
+        return dropped.nextSegment()
+                <= Math.min(dropped.lastSegment(), openSegment.getAsLong() - 1);
+    }
 
     /// Does a piece of work.
     ///
     /// @return false if there was nothing to do, or the disk has refused it
     boolean step() {
-        if (!isRewriteDue()) { boolean hasCounted = trimmed.step(); if (hasCounted) { checkedEnd = 0; } return hasCounted; }
+        if (!isRewriteDue()) {
+            boolean hasCounted = trimmed.step();
+            if (hasCounted) {
+                checkedEnd = 0;
+            }
+            return hasCounted;
+        }
         try {
             @Nullable BitSet logIds = unsaved.get();
             if (logIds != null) {
@@ -91,9 +109,13 @@ return dropped.nextSegment() <= Math.min(dropped.lastSegment(), openSegment.getA
                         manifest.withDropped(
                                 manifest.dropped().with(logIds, openSegment.getAsLong())));
                 unsaved.compareAndSet(logIds, null);
-            } else if (rewrite != null) { continueRewrite(rewrite); }
-else if (hasDroppedEntries()) { beginSegment(); }
-else { beginMostTrimmed(); }
+            } else if (rewrite != null) {
+                continueRewrite(rewrite);
+            } else if (hasDroppedEntries()) {
+                beginSegment();
+            } else {
+                beginMostTrimmed();
+            }
             return true;
         } catch (IOException e) {
             // Usually the disk has no space for the copy. The segment is as it was.
@@ -104,42 +126,57 @@ else { beginMostTrimmed(); }
     }
 
     private void continueRewrite(Rewrite current) throws IOException {
-long number = current.segment.number();
-storedSizes.remove(number);
-if (!current.step()) {
-trimmed.measured(number, current.unpurgedBytes);
-if (number == current.dropped.nextSegment() && hasDroppedEntries()) { advance(current.dropped); }
-close();
-}
-}
+        long number = current.segment.number();
+        storedSizes.remove(number);
+        if (!current.step()) {
+            trimmed.measured(number, current.unpurgedBytes);
+            if (number == current.dropped.nextSegment() && hasDroppedEntries()) {
+                advance(current.dropped);
+            }
+            close();
+        }
+    }
 
-/// Begins with the segment that has the highest share of trimmed events, if that is high enough.
-private void beginMostTrimmed() throws IOException {
-long end = openSegment.getAsLong();
-Manifest manifest = folder.manifest();
-Manifest.@Nullable Segment best = null;
-double bestShare = 0;
-for (Manifest.Segment segment : manifest.segments()) {
-@Nullable Long bytes = trimmed.estimates().get(segment.number());
-if (bytes != null && segment.number() < end) {
-long size = storedSize(segment);
-if (isWorthPurging(bytes, size) && bytes > bestShare * size) { best = segment; bestShare = (double) bytes / size; }
-}
-}
-if (best == null) { checkedEnd = end; } else { rewrite = new Rewrite(best, manifest.dropped()); }
-}
+    /// Begins with the segment that has the highest share of trimmed events, if that is high
+    /// enough.
+    private void beginMostTrimmed() throws IOException {
+        long end = openSegment.getAsLong();
+        Manifest manifest = folder.manifest();
+        Manifest.@Nullable Segment best = null;
+        double bestShare = 0;
+        for (Manifest.Segment segment : manifest.segments()) {
+            @Nullable Long bytes = trimmed.estimates().get(segment.number());
+            if (bytes != null && segment.number() < end) {
+                long size = storedSize(segment);
+                if (isWorthPurging(bytes, size) && bytes > bestShare * size) {
+                    best = segment;
+                    bestShare = (double) bytes / size;
+                }
+            }
+        }
+        if (best == null) {
+            checkedEnd = end;
+        } else {
+            rewrite = new Rewrite(best, manifest.dropped());
+        }
+    }
 
-private static boolean isWorthPurging(long trimmedBytes, long storedBytes) { return storedBytes > 0 && trimmedBytes >= storedBytes * TRIMMED_SHARE_MIN; }
+    private static boolean isWorthPurging(long trimmedBytes, long storedBytes) {
+        return storedBytes > 0 && trimmedBytes >= storedBytes * TRIMMED_SHARE_MIN;
+    }
 
-/// {@return the size of a segment's file; 0 if it is missing}
-private long storedSize(Manifest.Segment segment) throws IOException {
-if (!storedSizes.containsKey(segment.number()) && disk.exists(segment.path(folder.path()))) {
-try (DiskFile file = disk.openForReading(segment.path(folder.path()))) { storedSizes.put(segment.number(), file.size()); }
-}
-return storedSizes.getOrDefault(segment.number(), 0L);
-}
+    /// {@return the size of a segment's file; 0 if it is missing}
+    private long storedSize(Manifest.Segment segment) throws IOException {
+        if (!storedSizes.containsKey(segment.number())
+                && disk.exists(segment.path(folder.path()))) {
+            try (DiskFile file = disk.openForReading(segment.path(folder.path()))) {
+                storedSizes.put(segment.number(), file.size());
+            }
+        }
+        return storedSizes.getOrDefault(segment.number(), 0L);
+    }
 
-private void beginSegment() throws IOException {
+    private void beginSegment() throws IOException {
         Manifest manifest = folder.manifest();
         for (Manifest.Segment segment : manifest.segments()) {
             if (segment.number() == manifest.dropped().nextSegment()
@@ -171,13 +208,14 @@ private void beginSegment() throws IOException {
         private final Manifest.Segment segment;
         private final DroppedLogs dropped;
         private final String copyPath = folder.path("compacted.new");
-        private final DiskFile original; private final EntryPurger purger = new EntryPurger(trimmed.logs());
+        private final DiskFile original;
+        private final EntryPurger purger = new EntryPurger(trimmed.logs());
         private @Nullable EntryEraser eraser;
         private @Nullable DiskFile copy;
         private CompactedFile.@Nullable Writer writer;
 
-/// The size of the trimmed events that stay because they are too few.
-private long unpurgedBytes;
+        /// The size of the trimmed events that stay because they are too few.
+        private long unpurgedBytes;
 
         Rewrite(Manifest.Segment segment, DroppedLogs dropped) throws IOException {
             this.segment = segment;
@@ -190,7 +228,11 @@ private long unpurgedBytes;
             if (eraser == null) {
                 eraser =
                         new EntryEraser(
-                                segment.number(), segment.salt(), original, dropped::contains, purger::purge);
+                                segment.number(),
+                                segment.salt(),
+                                original,
+                                dropped::contains,
+                                purger::purge);
             }
             for (int bytes = 0; bytes < STEP_BYTES && eraser.hasNext(); ) {
                 ByteBuffer piece = eraser.next();
@@ -220,8 +262,12 @@ private long unpurgedBytes;
 
         /// {@return false if a copy would free too little}
         private boolean beginCopy(long erasedBytes, long purgedBytes) throws IOException {
-long storedBytes = storedSize(segment);
-if (erasedBytes < storedBytes * DROPPED_SHARE_MIN && !isWorthPurging(purgedBytes, storedBytes)) { unpurgedBytes = purgedBytes; return false; }
+            long storedBytes = storedSize(segment);
+            if (erasedBytes < storedBytes * DROPPED_SHARE_MIN
+                    && !isWorthPurging(purgedBytes, storedBytes)) {
+                unpurgedBytes = purgedBytes;
+                return false;
+            }
             if (disk.usableBytes() < storedBytes - erasedBytes - purgedBytes) {
                 throw new Disk.FullException("no space for " + copyPath);
             }

@@ -193,13 +193,16 @@ final class StorageVerifier {
                             manifest.hashSeed(),
                             (logId, index, location, length) ->
                                     reader.read(null, logId, index, location, length),
-                            manifest.dropped()::contains, reader::isRepaired,
+                            manifest.dropped()::contains,
+                            reader::isRepaired,
                             problems);
             for (int number : manifest.runs()) {
-if (SortedRun.lacksOnlyTerms(disk, folder, number)) {
-notes.add(folder + ": the index lacks types and tags; the next start rebuilds it");
-break;
-}
+                if (SortedRun.lacksOnlyTerms(disk, folder, number)) {
+                    notes.add(
+                            folder
+                                    + ": the index lacks types and tags; the next start rebuilds it");
+                    break;
+                }
                 try {
                     SortedRun run = SortedRun.open(disk, folder, number);
                     verifier.verify(run);

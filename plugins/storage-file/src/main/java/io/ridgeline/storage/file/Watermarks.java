@@ -89,6 +89,8 @@ final class Watermarks {
             }
         }
         ChecksummedFile.overwrite(disk, folder, NAMES[(int) (change % 2)], content.flip());
-        isChanged = isBehind; logs.forEach(log -> log.watermarkSaved(Math.min(log.watermark().index(), log.durable().index())));
+        isChanged = isBehind;
+        logs.forEach(log ->
+                log.watermarkSaved(Math.min(log.watermark().index(), log.durable().index())));
     }
 }

@@ -107,19 +107,26 @@ class CrashProperties {
         }
     }
 
-    @ParameterizedTest @EnumSource(Fault.class) void syncedRecordsSurviveAFaultWhileStreamsAreTrimmed(Fault fault) {
-Seeds.forEach(3, seed -> {
-Workload workload = new Workload(seed).withTrims();
-assertThat(workload.run(400)).isTrue();
-failRepeatedly(seed, fault, workload);
-workload.requestIndexRebuild();
-workload.restartAndCheck(false);
-});
-}
+    @ParameterizedTest
+    @EnumSource(Fault.class)
+    void syncedRecordsSurviveAFaultWhileStreamsAreTrimmed(Fault fault) {
+        Seeds.forEach(
+                3,
+                seed -> {
+                    Workload workload = new Workload(seed).withTrims();
+                    assertThat(workload.run(400)).isTrue();
+                    failRepeatedly(seed, fault, workload);
+                    workload.requestIndexRebuild();
+                    workload.restartAndCheck(false);
+                });
+    }
 
-@Test void damageIsFoundWhileStreamsAreTrimmed() { Seeds.forEach(3, seed -> damageRepeatedly(new Workload(seed).withTrims())); }
+    @Test
+    void damageIsFoundWhileStreamsAreTrimmed() {
+        Seeds.forEach(3, seed -> damageRepeatedly(new Workload(seed).withTrims()));
+    }
 
-/// Runs the same workload again and again, with the fault at each disk operation in turn.
+    /// Runs the same workload again and again, with the fault at each disk operation in turn.
     @ParameterizedTest
     @EnumSource(Fault.class)
     void syncedRecordsSurviveAFaultAtEachDiskOperation(Fault fault) {

@@ -29,11 +29,17 @@ class FileStorageContractTest extends DurableStorageContract {
                 "segment-size", "64K", "cache-size", "8K", "heads", "4", "index-events", "200");
     }
 
-    @Override protected boolean hasQueryIndex() { return true; }
+    @Override
+    protected boolean hasQueryIndex() {
+        return true;
+    }
 
-@Override protected boolean purgesTrimmedEvents() { return true; }
+    @Override
+    protected boolean purgesTrimmedEvents() {
+        return true;
+    }
 
-@Override
+    @Override
     protected void damage(Path dataFolder, ByteBuffer entry) throws IOException {
         byte[] wanted = new byte[entry.remaining()];
         entry.get(wanted);

@@ -2,17 +2,15 @@ package io.ridgeline.storage.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.spi.event.Events;
-import io.ridgeline.spi.event.Query;
-import io.ridgeline.spi.storage.Search;
-import io.ridgeline.spi.tck.SearchResult;
-import io.ridgeline.spi.event.Tag;
-import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.NewEvent;
+import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Tag;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Condition;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
@@ -22,8 +20,10 @@ import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.PartitionLog;
+import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.VerificationReport;
+import io.ridgeline.spi.tck.SearchResult;
 import io.ridgeline.spi.tck.TestEntries;
 import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
@@ -84,7 +84,8 @@ final class Workload {
     private boolean hasDamage;
     private boolean wasRecoveryInterrupted;
     private int payloadMax = 60;
-    private boolean hasRemovals; private boolean hasTrims;
+    private boolean hasRemovals;
+    private boolean hasTrims;
 
     Workload(long seed) {
         this(seed, -1, SimulatedDisk.Fault.ERROR);
@@ -126,9 +127,12 @@ final class Workload {
     }
 
     /// Adds tags to events, and trims streams from time to time.
-Workload withTrims() { hasTrims = true; return withRemovals(); }
+    Workload withTrims() {
+        hasTrims = true;
+        return withRemovals();
+    }
 
-/// Removes the log of a partition.
+    /// Removes the log of a partition.
     void remove(PartitionId partition) {
         Model model = known(partition);
         // The removal may be durable although it fails.
@@ -269,10 +273,18 @@ Workload withTrims() { hasTrims = true; return withRemovals(); }
 
     private void append(PartitionLog log, PartitionId partition, Model model) {
         append(log, model, transaction(log, partition, model));
-if (hasTrims && random.nextBoolean()) {
-StreamKey stream = model.entries.getLast().transaction().streams().getFirst();
-append(log, model, TestEntries.trim(log, partition, model.epoch, stream, log.lastVersion(stream) + random.nextInt(2)));
-}
+        if (hasTrims && random.nextBoolean()) {
+            StreamKey stream = model.entries.getLast().transaction().streams().getFirst();
+            append(
+                    log,
+                    model,
+                    TestEntries.trim(
+                            log,
+                            partition,
+                            model.epoch,
+                            stream,
+                            log.lastVersion(stream) + random.nextInt(2)));
+        }
     }
 
     private Entry transaction(PartitionLog log, PartitionId partition, Model model) {
@@ -282,8 +294,16 @@ append(log, model, TestEntries.trim(log, partition, model.epoch, stream, log.las
         for (int i = 0; i < count; i++) {
             String stream = random.nextBoolean() ? key : "s" + random.nextInt(3);
             UUID id = TestEntries.id(nextId++);
-int bytes = random.nextInt(payloadMax);
-events.add(hasTrims ? TestEntries.event(id, stream, "T" + bytes % 3, List.of(new Tag("t", "v" + bytes % 5)), bytes) : TestEntries.event(id, stream, bytes));
+            int bytes = random.nextInt(payloadMax);
+            events.add(
+                    hasTrims
+                            ? TestEntries.event(
+                                    id,
+                                    stream,
+                                    "T" + bytes % 3,
+                                    List.of(new Tag("t", "v" + bytes % 5)),
+                                    bytes)
+                            : TestEntries.event(id, stream, bytes));
         }
         return TestEntries.next(log, partition, model.epoch, key, events);
     }
@@ -508,9 +528,7 @@ events.add(hasTrims ? TestEntries.event(id, stream, "T" + bytes % 3, List.of(new
         long most = model.confirmed.getOrDefault(model.snapshots.getFirst().storageId, 0L);
         assertThat((long) found.size()).isLessThanOrEqualTo(most);
         assertThat(checksums(found))
-                .isEqualTo(
-                        checksums(
-                                model.snapshots.getFirst().entries.subList(0, found.size())));
+                .isEqualTo(checksums(model.snapshots.getFirst().entries.subList(0, found.size())));
         model.entries.clear();
         model.entries.addAll(found);
         model.hardState = log.state().hardState();
@@ -569,15 +587,14 @@ events.add(hasTrims ? TestEntries.event(id, stream, "T" + bytes % 3, List.of(new
         }
         Entry picked = events.get(random.nextInt(events.size()));
         long sequence = picked.transaction().lastSequence();
-        assertThat(
-                        checksums(
-                                log.reader().transactions(sequence, Direction.FORWARD, last, 1)))
+        assertThat(checksums(log.reader().transactions(sequence, Direction.FORWARD, last, 1)))
                 .containsExactly(picked.originalChecksum());
-        assertThat(
-                        checksums(
-                                log.reader().transactions(sequence, Direction.BACKWARD, last, 1)))
+        assertThat(checksums(log.reader().transactions(sequence, Direction.BACKWARD, last, 1)))
                 .containsExactly(picked.originalChecksum());
-        checkFind(log, picked); if (hasTrims) { checkSearchesAndPurges(log, picked); }
+        checkFind(log, picked);
+        if (hasTrims) {
+            checkSearchesAndPurges(log, picked);
+        }
         StreamKey stream = picked.transaction().streams().getFirst();
         List<Entry> ofStream =
                 events.stream()
@@ -608,36 +625,58 @@ events.add(hasTrims ? TestEntries.event(id, stream, "T" + bytes % 3, List.of(new
     }
 
     /// {@return values by which to compare entries, whether they are purged or not}
-private static List<Integer> checksums(List<Entry> entries) { return entries.stream().map(Entry::originalChecksum).toList(); }
+    private static List<Integer> checksums(List<Entry> entries) {
+        return entries.stream().map(Entry::originalChecksum).toList();
+    }
 
-private void checkSearchesAndPurges(PartitionLog log, Entry picked) {
-long last = log.state().last().index();
-List<Entry> stored = log.reader().entries(1, last, Integer.MAX_VALUE);
-Query query = new Query(List.of(new Query.Item(List.of("T0"), List.of()), new Query.Item(List.of("T1"), List.of(new Tag("t", "v1")))));
-Search search = new Search(picked.transaction().partitionKey(), query, random.nextLong(-1, log.state().nextSequence()));
-if (!hasDamage) {
-assertThat(SearchResult.of(log.reader(), search, last, 8_000).sequences()).isEqualTo(SearchResult.scan(stored, search));
-checkPurges(stored, log.state().watermark().index());
-}
-assertThat(log.reader().mayHaveTrims() || stored.stream().noneMatch(entry -> entry.kind() == EntryKind.TRIM)).isTrue();
-}
+    private void checkSearchesAndPurges(PartitionLog log, Entry picked) {
+        long last = log.state().last().index();
+        List<Entry> stored = log.reader().entries(1, last, Integer.MAX_VALUE);
+        Query query =
+                new Query(
+                        List.of(
+                                new Query.Item(List.of("T0"), List.of()),
+                                new Query.Item(List.of("T1"), List.of(new Tag("t", "v1")))));
+        Search search =
+                new Search(
+                        picked.transaction().partitionKey(),
+                        query,
+                        random.nextLong(-1, log.state().nextSequence()));
+        if (!hasDamage) {
+            assertThat(SearchResult.of(log.reader(), search, last, 8_000).sequences())
+                    .isEqualTo(SearchResult.scan(stored, search));
+            checkPurges(stored, log.state().watermark().index());
+        }
+        assertThat(
+                        log.reader().mayHaveTrims()
+                                || stored.stream()
+                                        .noneMatch(entry -> entry.kind() == EntryKind.TRIM))
+                .isTrue();
+    }
 
-private static void checkPurges(List<Entry> stored, long watermark) {
-Map<StreamKey, Long> firstVersions = new HashMap<>();
-for (Entry entry : stored.reversed()) {
-if (entry.kind() == EntryKind.TRIM && entry.index() <= watermark) {
-firstVersions.putIfAbsent(Trim.of(entry.transaction()).stream(), Trim.firstVersion(entry.transaction()));
-} else if (entry.isPurged()) {
-Events events = entry.transaction().events();
-while (events.next()) {
-StreamKey stream = entry.transaction().streams().get(events.streamPlace());
-assertThat(events.isPurged() && events.version() >= firstVersions.getOrDefault(stream, 0L)).as("%s lost an event without a trim", entry).isFalse();
-}
-}
-}
-}
+    private static void checkPurges(List<Entry> stored, long watermark) {
+        Map<StreamKey, Long> firstVersions = new HashMap<>();
+        for (Entry entry : stored.reversed()) {
+            if (entry.kind() == EntryKind.TRIM && entry.index() <= watermark) {
+                firstVersions.putIfAbsent(
+                        Trim.of(entry.transaction()).stream(),
+                        Trim.firstVersion(entry.transaction()));
+            } else if (entry.isPurged()) {
+                Events events = entry.transaction().events();
+                while (events.next()) {
+                    StreamKey stream = entry.transaction().streams().get(events.streamPlace());
+                    assertThat(
+                                    events.isPurged()
+                                            && events.version()
+                                                    >= firstVersions.getOrDefault(stream, 0L))
+                            .as("%s lost an event without a trim", entry)
+                            .isFalse();
+                }
+            }
+        }
+    }
 
-private void checkFind(PartitionLog log, Entry entry) {
+    private void checkFind(PartitionLog log, Entry entry) {
         var events = entry.transaction().events();
         while (events.next()) {
             Optional<EventLocation> found =

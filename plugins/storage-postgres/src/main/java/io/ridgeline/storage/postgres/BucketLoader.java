@@ -61,7 +61,8 @@ final class BucketLoader {
             UUID storageId,
             HardState hardState,
             LogPosition indexed,
-            long nextSequence, boolean hasTrims) {}
+            long nextSequence,
+            boolean hasTrims) {}
 
     PostgresBucket load() {
         Claim claim = database.untilDone(this::claim);
@@ -121,7 +122,12 @@ final class BucketLoader {
                             count,
                             UUID::randomUUID);
             database.untilDone(connection -> {
-                SqlBatch batch = new SqlBatch(connection); LogTable.replace(batch, placeholder); if (isIndexed) { EventTable.replace(batch, List.of(placeholder)); } batch.execute();
+                SqlBatch batch = new SqlBatch(connection);
+                LogTable.replace(batch, placeholder);
+                if (isIndexed) {
+                    EventTable.replace(batch, List.of(placeholder));
+                }
+                batch.execute();
                 return true;
             });
             entries++;
@@ -192,7 +198,8 @@ final class BucketLoader {
                                                     new NodeId(rows.getString(4)), rows.getLong(5)),
                                             rows.getInt(6)),
                                     new LogPosition(rows.getLong(7), rows.getLong(8)),
-                                    rows.getLong(9), rows.getBoolean(10)));
+                                    rows.getLong(9),
+                                    rows.getBoolean(10)));
                 }
                 return found;
             }

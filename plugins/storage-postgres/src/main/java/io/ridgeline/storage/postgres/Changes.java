@@ -78,11 +78,13 @@ final class Changes {
     /// Adds the statements that write the changes.
     void addTo(SqlBatch batch, int bucket) throws SQLException {
         for (PartitionId partition : removed) {
-            batch.add("UPDATE replica SET indexed = -1 WHERE partition = ?", partition.value()); EventPurger.forget(batch, partition);
+            batch.add("UPDATE replica SET indexed = -1 WHERE partition = ?", partition.value());
+            EventPurger.forget(batch, partition);
         }
         for (PartitionId partition : formatted) {
             // First, since the SpaceReclaimer locks the rows in this order.
-            batch.add("UPDATE replica SET indexed = 0 WHERE partition = ?", partition.value()); EventPurger.forget(batch, partition);
+            batch.add("UPDATE replica SET indexed = 0 WHERE partition = ?", partition.value());
+            EventPurger.forget(batch, partition);
             batch.add("DELETE FROM event WHERE partition = ?", partition.value());
             batch.add("DELETE FROM entry WHERE partition = ?", partition.value());
         }

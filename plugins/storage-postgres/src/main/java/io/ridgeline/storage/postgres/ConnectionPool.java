@@ -27,9 +27,12 @@ final class ConnectionPool implements AutoCloseable {
     private static final int VERSION_MIN = 150000;
 
     /// Planning a small write takes longer than executing it. A plan that is kept must use the
-    /// indexes, although the tables may have been empty when it was made.
+    /// indexes, although the tables may have been empty when it was made. A bitmap scan would read
+    /// a whole stream to find its first few events, and compiling a query takes longer than any of
+    /// them runs.
     private static final String INITIAL_SQL =
-            "SET plan_cache_mode = force_generic_plan; SET enable_seqscan = off";
+            "SET plan_cache_mode = force_generic_plan; SET enable_seqscan = off;"
+                    + " SET enable_bitmapscan = off; SET jit = off";
 
     private final ProviderConfig config;
     private final AgroalDataSource connections;

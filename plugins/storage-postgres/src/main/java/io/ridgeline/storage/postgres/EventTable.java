@@ -49,14 +49,18 @@ final class EventTable {
     private EventTable() {}
 
     /// Replaces the events of entries.
-static void replace(SqlBatch batch, List<Entry> entries) throws SQLException {
-for (Entry entry : entries) {
-if (entry.hasEvents()) {
-batch.add("DELETE FROM event WHERE partition = ? AND sequence BETWEEN ? AND ?", entry.partition().value(), entry.transaction().firstSequence(), entry.transaction().lastSequence());
-}
-}
-insert(batch, entries);
-}
+    static void replace(SqlBatch batch, List<Entry> entries) throws SQLException {
+        for (Entry entry : entries) {
+            if (entry.hasEvents()) {
+                batch.add(
+                        "DELETE FROM event WHERE partition = ? AND sequence BETWEEN ? AND ?",
+                        entry.partition().value(),
+                        entry.transaction().firstSequence(),
+                        entry.transaction().lastSequence());
+            }
+        }
+        insert(batch, entries);
+    }
 
     /// Inserts the events of entries.
     static void insert(SqlBatch batch, List<Entry> entries) throws SQLException {

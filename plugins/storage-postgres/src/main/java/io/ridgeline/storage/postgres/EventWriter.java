@@ -83,7 +83,8 @@ final class EventWriter {
                             batch.array("int8", previousIndexes),
                             batch.array("int8", lastIndexes),
                             run);
-                    EventTable.insert(batch, entries); EventPurger.addTrims(batch, entries);
+                    EventTable.insert(batch, entries);
+                    EventPurger.addTrims(batch, entries);
                     if (batch.execute() != partitions.length) {
                         throw new StorageException(
                                 Kind.FAILED,

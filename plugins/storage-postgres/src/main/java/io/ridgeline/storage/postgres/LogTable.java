@@ -27,7 +27,7 @@ final class LogTable {
     /// A stored entry.
     ///
     /// @param checksum the checksum before any purge
-/// @param encoded the entry as it was written, if it is not damaged
+    /// @param encoded the entry as it was written, if it is not damaged
     /// @param nextSequence the sequence after its events
     record Row(
             long index, long epoch, int kind, int checksum, ByteBuffer encoded, long nextSequence) {
@@ -125,44 +125,60 @@ final class LogTable {
     }
 
     /// {@return the first entries with some events, until they have a size}
-static List<Row> withSequences(Connection connection, PartitionId partition, long[] sequences, int bytesMax) throws SQLException {
-try (PreparedStatement statement = connection.prepareStatement("""
-    SELECT index, epoch, kind, checksum, encoded, next_sequence FROM (
-      SELECT e.*, sum(length(encoded)) OVER (ORDER BY e.index) - length(encoded) AS before
-      FROM (SELECT DISTINCT (SELECT index FROM event WHERE partition = ? AND sequence = s)
-            FROM unnest(?::bigint[]) AS s) AS wanted,
-        LATERAL (SELECT * FROM entry WHERE partition = ? AND index = wanted.index LIMIT 1) AS e
-    ) AS sized WHERE before < ? ORDER BY index
-    """)) {
-statement.setInt(1, partition.value());
-statement.setObject(2, sequences);
-statement.setInt(3, partition.value());
-statement.setInt(4, Math.max(1, bytesMax));
-return rows(statement);
-}
-}
+    static List<Row> withSequences(
+            Connection connection, PartitionId partition, long[] sequences, int bytesMax)
+            throws SQLException {
+        try (PreparedStatement statement =
+                connection.prepareStatement(
+                        """
+                        SELECT index, epoch, kind, checksum, encoded, next_sequence FROM (
+                          SELECT e.*, sum(length(encoded)) OVER (ORDER BY e.index) - length(encoded) AS before
+                          FROM (SELECT DISTINCT (SELECT index FROM event WHERE partition = ? AND sequence = s)
+                                FROM unnest(?::bigint[]) AS s) AS wanted,
+                            LATERAL (SELECT * FROM entry WHERE partition = ? AND index = wanted.index LIMIT 1) AS e
+                        ) AS sized WHERE before < ? ORDER BY index
+                        """)) {
+            statement.setInt(1, partition.value());
+            statement.setObject(2, sequences);
+            statement.setInt(3, partition.value());
+            statement.setInt(4, Math.max(1, bytesMax));
+            return rows(statement);
+        }
+    }
 
-/// {@return the last entry up to an index of each stream that has one}
-static List<Row> lastOfStreams(Connection connection, PartitionId partition, List<StreamKey> streams, long lastIndex) throws SQLException {
-try (PreparedStatement statement = connection.prepareStatement("""
-    SELECT e.index, epoch, kind, checksum, encoded, next_sequence
-    FROM unnest(?::text[], ?::text[]) AS wanted (stream, key),
-      LATERAL (SELECT partition, index FROM event
-               WHERE stream = wanted.stream AND partition_key = wanted.key
-                 AND partition + 0 = ? AND index <= ?
-               ORDER BY version DESC LIMIT 1) AS v,
-      LATERAL (SELECT * FROM entry
-               WHERE partition = v.partition AND index = v.index LIMIT 1) AS e
-    """)) {
-statement.setObject(1, streams.stream().map(each -> IndexedName.of(each.stream())).toArray(String[]::new));
-statement.setObject(2, streams.stream().map(each -> IndexedName.of(each.partitionKey())).toArray(String[]::new));
-statement.setInt(3, partition.value());
-statement.setLong(4, lastIndex);
-return rows(statement);
-}
-}
+    /// {@return the last entry up to an index of each stream that has one}
+    static List<Row> lastOfStreams(
+            Connection connection, PartitionId partition, List<StreamKey> streams, long lastIndex)
+            throws SQLException {
+        try (PreparedStatement statement =
+                connection.prepareStatement(
+                        """
+                        SELECT e.index, epoch, kind, checksum, encoded, next_sequence
+                        FROM unnest(?::text[], ?::text[]) AS wanted (stream, key),
+                          LATERAL (SELECT partition, index FROM event
+                                   WHERE stream = wanted.stream AND partition_key = wanted.key
+                                     AND partition + 0 = ? AND index <= ?
+                                   ORDER BY version DESC LIMIT 1) AS v,
+                          LATERAL (SELECT * FROM entry
+                                   WHERE partition = v.partition AND index = v.index LIMIT 1) AS e
+                        """)) {
+            statement.setObject(
+                    1,
+                    streams.stream()
+                            .map(each -> IndexedName.of(each.stream()))
+                            .toArray(String[]::new));
+            statement.setObject(
+                    2,
+                    streams.stream()
+                            .map(each -> IndexedName.of(each.partitionKey()))
+                            .toArray(String[]::new));
+            statement.setInt(3, partition.value());
+            statement.setLong(4, lastIndex);
+            return rows(statement);
+        }
+    }
 
-static List<Row> lastConfiguration(Connection connection, PartitionId partition, long lastIndex)
+    static List<Row> lastConfiguration(Connection connection, PartitionId partition, long lastIndex)
             throws SQLException {
         try (PreparedStatement statement =
                 connection.prepareStatement(
@@ -288,6 +304,12 @@ static List<Row> lastConfiguration(Connection connection, PartitionId partition,
 
     /// Replaces a damaged or purged entry.
     static void replace(SqlBatch batch, Entry entry) {
-batch.add("UPDATE entry SET kind = ?, checksum = ?, encoded = ? WHERE partition = ? AND index = ?", entry.kind().code(), entry.originalChecksum(), Changes.bytes(entry), entry.partition().value(), entry.index());
-}
+        batch.add(
+                "UPDATE entry SET kind = ?, checksum = ?, encoded = ? WHERE partition = ? AND index = ?",
+                entry.kind().code(),
+                entry.originalChecksum(),
+                Changes.bytes(entry),
+                entry.partition().value(),
+                entry.index());
+    }
 }

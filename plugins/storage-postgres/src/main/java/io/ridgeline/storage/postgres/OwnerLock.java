@@ -94,8 +94,8 @@ final class OwnerLock implements AutoCloseable {
     ///
     /// @return its run, which is higher than that of all processes before it
     static long newRun(Connection connection, NodeId node) throws SQLException {
-// For a trigger of the QuerySchema.
-execute(connection, "SET LOCAL ridgeline.reads_trims = 'on'");
+        // For a trigger of the QuerySchema.
+        execute(connection, "SET LOCAL ridgeline.reads_trims = 'on'");
         try (PreparedStatement statement =
                 connection.prepareStatement(
                         """

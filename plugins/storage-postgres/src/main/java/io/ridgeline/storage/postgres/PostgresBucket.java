@@ -44,8 +44,8 @@ final class PostgresBucket implements LogBucket {
     /// The size of the entries in memory from which on a sync waits until it is smaller.
     private static final long RECENT_BYTES_MAX = 16 << 20;
 
-/// The size of the entries that stay in memory for searches, although their events are written.
-private static final long CACHED_BYTES_MAX = 2 << 20;
+    /// The size of the entries that stay in memory for searches, although their events are written.
+    private static final long CACHED_BYTES_MAX = 2 << 20;
 
     private static final String COUNT_SYNC =
             "UPDATE bucket SET syncs = syncs + 1, lineage = ?"
@@ -57,7 +57,9 @@ private static final long CACHED_BYTES_MAX = 2 << 20;
     private final long run;
     private final PrefetchedLookups prefetched;
     private final EventWriter eventWriter;
-    private final SpaceReclaimer reclaimer; private final EventPurger purger; private final PrefetchedSearches searches = new PrefetchedSearches();
+    private final SpaceReclaimer reclaimer;
+    private final EventPurger purger;
+    private final PrefetchedSearches searches = new PrefetchedSearches();
     private final Map<PartitionId, PostgresLog> logs = new ConcurrentSkipListMap<>();
     private final Set<PostgresLog> changedLogs = new LinkedHashSet<>();
 
@@ -88,7 +90,8 @@ private static final long CACHED_BYTES_MAX = 2 << 20;
         this.run = run;
         prefetched = new PrefetchedLookups(database);
         eventWriter = new EventWriter(database, run);
-        reclaimer = new SpaceReclaimer(database, number); purger = new EventPurger(database, number);
+        reclaimer = new SpaceReclaimer(database, number);
+        purger = new EventPurger(database, number);
     }
 
     // Used by the logs.
@@ -105,12 +108,16 @@ private static final long CACHED_BYTES_MAX = 2 << 20;
         return prefetched;
     }
 
-    PrefetchedSearches searches() { return searches; }
+    PrefetchedSearches searches() {
+        return searches;
+    }
 
-/// Notes that the database may have trimmed events that are not purged.
-void requestPurge() { purger.request(); }
+    /// Notes that the database may have trimmed events that are not purged.
+    void requestPurge() {
+        purger.request();
+    }
 
-/// Waits until no events are being written, so that the log of a partition can begin again.
+    /// Waits until no events are being written, so that the log of a partition can begin again.
     void awaitEvents() {
         finishEvents(true);
     }
@@ -182,7 +189,8 @@ void requestPurge() { purger.request(); }
         awaitEvents();
         PostgresLog log = logs.remove(partition);
         if (log != null) {
-            log.removed(); searches.clear();
+            log.removed();
+            searches.clear();
             changedLogs.remove(log);
             confirmedLogs.remove(log);
             removed.add(partition);
@@ -218,7 +226,8 @@ void requestPurge() { purger.request(); }
         stopOnFailure(() -> write(changes));
         changedLogs.forEach(PostgresLog::synced);
         changedLogs.clear();
-        unsyncedRemovals.clear(); searches.clear();
+        unsyncedRemovals.clear();
+        searches.clear();
         if (changes.dropsLogs()) {
             reclaimer.request();
         }
@@ -233,7 +242,8 @@ void requestPurge() { purger.request(); }
         }
         finishEvents(false);
         startEvents(0);
-        purger.start(); return reclaimer.start() || eventWrite != null;
+        purger.start();
+        return reclaimer.start() || eventWrite != null;
     }
 
     /// Writes events of confirmed entries in the background, unless it is being done.
@@ -266,13 +276,19 @@ void requestPurge() { purger.request(); }
                     // The others come first next time.
                     confirmedLogs.remove(log);
                     if (!log.isIndexed()) {
-                        confirmedLogs.add(log); } }); limitSearchWindows(); }
+                        confirmedLogs.add(log);
+                    }
+                });
+        limitSearchWindows();
+    }
 
-/// Shrinks the windows of all logs by the same factor, so that busy logs keep the most.
-private void limitSearchWindows() {
-long total = logs.values().stream().mapToLong(PostgresLog::cachedBytes).sum();
-if (total > CACHED_BYTES_MAX) { logs.values().forEach(log -> log.evict(log.cachedBytes() * CACHED_BYTES_MAX / total)); }
-}
+    /// Shrinks the windows of all logs by the same factor, so that busy logs keep the most.
+    private void limitSearchWindows() {
+        long total = logs.values().stream().mapToLong(PostgresLog::cachedBytes).sum();
+        if (total > CACHED_BYTES_MAX) {
+            logs.values().forEach(log -> log.evict(log.cachedBytes() * CACHED_BYTES_MAX / total));
+        }
+    }
 
     /// {@return the oldest confirmed entries whose events are not in the table `event` yet}
     private List<Entry> confirmedEntries() {

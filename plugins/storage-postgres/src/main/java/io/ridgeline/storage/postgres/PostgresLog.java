@@ -1,6 +1,5 @@
 package io.ridgeline.storage.postgres;
 
-import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -11,6 +10,7 @@ import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.LogState;
 import io.ridgeline.spi.storage.PartitionLog;
+import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StorageException.Kind;
 import io.ridgeline.spi.storage.support.GuardedLogReader;
@@ -25,7 +25,8 @@ final class PostgresLog implements PartitionLog {
 
     private final PartitionId partition;
     private final PostgresBucket bucket;
-    private final RecentEntries recent; private final SearchWindow window = new SearchWindow();
+    private final RecentEntries recent;
+    private final SearchWindow window = new SearchWindow();
     private final KnownDamage damage = new KnownDamage();
 
     /// Waits for the database; only for the owner of the bucket.
@@ -60,11 +61,19 @@ final class PostgresLog implements PartitionLog {
         this.hardState = hardState;
         recent = new RecentEntries();
         Database database = bucket.database();
-        patientReader = new PostgresLogReader(partition, recent, window, bucket.searches(), damage, database::query);
+        patientReader =
+                new PostgresLogReader(
+                        partition, recent, window, bucket.searches(), damage, database::query);
         reader =
                 new GuardedLogReader(
                         partition,
-                        new PostgresLogReader(partition, recent, window, bucket.searches(), damage, database::read));
+                        new PostgresLogReader(
+                                partition,
+                                recent,
+                                window,
+                                bucket.searches(),
+                                damage,
+                                database::read));
         storedEpochs = new StoredEpochs(partition, database);
     }
 
@@ -73,7 +82,13 @@ final class PostgresLog implements PartitionLog {
     /// Sets the end of the log in the database.
     ///
     /// @param indexed the last entry whose events are in the table `event`
-    void load(LogPosition indexed, long sequence, boolean hasTrims) { window.reset(indexed.index(), sequence); bucket.searches().clear(); recent.setStoredTrims(hasTrims); if (hasTrims) { bucket.requestPurge(); }
+    void load(LogPosition indexed, long sequence, boolean hasTrims) {
+        window.reset(indexed.index(), sequence);
+        bucket.searches().clear();
+        recent.setStoredTrims(hasTrims);
+        if (hasTrims) {
+            bucket.requestPurge();
+        }
         recent.reset(indexed.index());
         last = indexed;
         durable = indexed;
@@ -84,7 +99,8 @@ final class PostgresLog implements PartitionLog {
     }
 
     /// Adds an entry from the database that is not confirmed, as far as is known.
-    void loadNext(Entry entry) { window.add(entry);
+    void loadNext(Entry entry) {
+        window.add(entry);
         recent.add(entry);
         last = entry.position();
         durable = last;
@@ -152,7 +168,8 @@ final class PostgresLog implements PartitionLog {
                     "%s does not follow %s/%s with next sequence %d"
                             .formatted(entry, partition, last, nextSequence));
         }
-        window.add(entry); recent.add(entry);
+        window.add(entry);
+        recent.add(entry);
         last = entry.position();
         nextSequence += entry.eventCount();
         bucket.changed(this);
@@ -170,7 +187,8 @@ final class PostgresLog implements PartitionLog {
             return;
         }
         LogPosition kept = new LogPosition(lastIndex, epochAt(lastIndex));
-        nextSequence -= recent.truncateAfter(lastIndex); window.truncate(nextSequence);
+        nextSequence -= recent.truncateAfter(lastIndex);
+        window.truncate(nextSequence);
         last = kept;
         durable = durable.index() > lastIndex ? kept : durable;
         if (storedIndex > lastIndex) {
@@ -238,15 +256,16 @@ final class PostgresLog implements PartitionLog {
                                 return false;
                             }
                             SqlBatch batch = new SqlBatch(connection);
-EventPurger.repeat(batch, entry);
-LogTable.replace(batch, entry);
-// The copy may be purged differently.
-EventTable.replace(batch, List.of(entry));
-batch.execute();
+                            EventPurger.repeat(batch, entry);
+                            LogTable.replace(batch, entry);
+                            // The copy may be purged differently.
+                            EventTable.replace(batch, List.of(entry));
+                            batch.execute();
                             return true;
                         });
         if (isWhole) {
-            damage.remove(entry.index()); bucket.requestPurge();
+            damage.remove(entry.index());
+            bucket.requestPurge();
         }
         return isWhole && wasDamaged[0];
     }
@@ -288,11 +307,14 @@ batch.execute();
         }
     }
 
-    @Override public void prefetch(Search search) {
-if (!window.covers(search)) { bucket.searches().announce(new StoredSearch(partition, search, window.stored())); }
-}
+    @Override
+    public void prefetch(Search search) {
+        if (!window.covers(search)) {
+            bucket.searches().announce(new StoredSearch(partition, search, window.stored()));
+        }
+    }
 
-@Override
+    @Override
     public long lastVersion(StreamKey stream) {
         long known = recent.lastVersion(stream);
         if (known >= 0 || recent.hasWholeLog()) {
@@ -359,13 +381,21 @@ if (!window.covers(search)) { bucket.searches().announce(new StoredSearch(partit
     /// Drops entries from memory, since their events are in the table `event` now.
     void setIndexed(long lastIndex) {
         recent.removeThrough(lastIndex);
-        indexedIndex = lastIndex; if (window.setStored(lastIndex)) { bucket.requestPurge(); } }
+        indexedIndex = lastIndex;
+        if (window.setStored(lastIndex)) {
+            bucket.requestPurge();
+        }
+    }
 
-/// {@return the size of the entries that are in memory only for searches}
-long cachedBytes() { return window.cachedBytes(); }
+    /// {@return the size of the entries that are in memory only for searches}
+    long cachedBytes() {
+        return window.cachedBytes();
+    }
 
-/// Reduces [#cachedBytes].
-void evict(long bytesMax) { window.evict(bytesMax); }
+    /// Reduces [#cachedBytes].
+    void evict(long bytesMax) {
+        window.evict(bytesMax);
+    }
 
     /// {@return whether the table `event` has the events of all confirmed entries}
     boolean isIndexed() {

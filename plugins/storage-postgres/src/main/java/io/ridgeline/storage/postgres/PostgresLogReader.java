@@ -1,29 +1,29 @@
 package io.ridgeline.storage.postgres;
 
-import java.util.HashMap;
-import java.util.Map;
-import io.ridgeline.spi.storage.Search;
-import io.ridgeline.spi.storage.support.SearchPlan;
-import java.util.Set;
-import io.ridgeline.spi.event.Transaction;
-import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
+import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StorageException.Kind;
 import io.ridgeline.spi.storage.support.KnownDamage;
+import io.ridgeline.spi.storage.support.SearchPlan;
 import io.ridgeline.storage.postgres.LogTable.Row;
 import io.ridgeline.storage.postgres.LogTable.StreamPlace;
 import io.ridgeline.storage.postgres.RecentEntries.Found;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -37,22 +37,28 @@ final class PostgresLogReader implements LogReader {
 
     private static final int ROWS_MAX = 4_096;
 
-/// The size of the candidates to fetch for a search, of which a page may take only some.
-private static final int CANDIDATE_BYTES_MAX = 1 << 20;
+    /// The size of the candidates to fetch for a search, of which a page may take only some.
+    private static final int CANDIDATE_BYTES_MAX = 1 << 20;
 
     private final PartitionId partition;
-    private final RecentEntries recent; private final SearchWindow window; private final PrefetchedSearches prefetched;
+    private final RecentEntries recent;
+    private final SearchWindow window;
+    private final PrefetchedSearches prefetched;
     private final KnownDamage damage;
     private final Database.Session database;
 
     /// @param damage receives the entries that turn out to be damaged
     PostgresLogReader(
             PartitionId partition,
-            RecentEntries recent, SearchWindow window, PrefetchedSearches prefetched,
+            RecentEntries recent,
+            SearchWindow window,
+            PrefetchedSearches prefetched,
             KnownDamage damage,
             Database.Session database) {
         this.partition = partition;
-        this.recent = recent; this.window = window; this.prefetched = prefetched;
+        this.recent = recent;
+        this.window = window;
+        this.prefetched = prefetched;
         this.damage = damage;
         this.database = database;
     }
@@ -280,53 +286,83 @@ private static final int CANDIDATE_BYTES_MAX = 1 << 20;
 
     // Searches and trims.
 
-@Override public Search.Page search(Search search, long lastIndex, int bytesMax) {
-Search.Page known = window.search(search, lastIndex, bytesMax);
-if (known != null) { return known; }
-PrefetchedSearches.Answer answer = prefetched.get(partition, search, database);
-if (answer == null) {
-StoredSearch older = new StoredSearch(partition, search, window.stored()); answer = new PrefetchedSearches.Answer(database.run(older::plan), older.stored());
-}
-return readCandidates(answer.plan(), answer.stored(), lastIndex, bytesMax);
-}
+    @Override
+    public Search.Page search(Search search, long lastIndex, int bytesMax) {
+        Search.Page known = window.search(search, lastIndex, bytesMax);
+        if (known != null) {
+            return known;
+        }
+        PrefetchedSearches.Answer answer = prefetched.get(partition, search, database);
+        if (answer == null) {
+            StoredSearch older = new StoredSearch(partition, search, window.stored());
+            answer = new PrefetchedSearches.Answer(database.run(older::plan), older.stored());
+        }
+        return readCandidates(answer.plan(), answer.stored(), lastIndex, bytesMax);
+    }
 
-private Search.Page readCandidates(SearchPlan plan, SearchWindow.Stored stored, long lastIndex, int bytesMax) {
-long[] sequences = plan.candidates();
-List<Row> rows = sequences.length == 0 ? List.of() : database.run(connection -> LogTable.withSequences(connection, partition, sequences, Math.min(bytesMax, CANDIDATE_BYTES_MAX)));
-if (sequences.length > 0 && rows.isEmpty()) {
-throw new StorageException(Kind.FAILED, "the database has lost event %d of partition %s; restart this node".formatted(sequences[0], partition));
-}
-Page read = new Page(bytesMax);
-rows.stream().filter(row -> row.index() <= lastIndex).forEach(read::add);
-Search.Page page = plan.page(read.entries, entry -> entry.transaction().lastSequence());
-int taken = page.candidates().size();
-if (taken < rows.size() && rows.get(taken).index() > lastIndex) { return new Search.Page(page.candidates(), page.lastSequence(), page.examined(), true); }
-if (!page.isLast() || lastIndex <= stored.lastIndex()) { return page; }
-// The next page comes from memory.
-return new Search.Page(page.candidates(), stored.sequenceEnd() - 1, Math.max(1, page.examined()), false);
-}
+    private Search.Page readCandidates(
+            SearchPlan plan, SearchWindow.Stored stored, long lastIndex, int bytesMax) {
+        long[] sequences = plan.candidates();
+        List<Row> rows =
+                sequences.length == 0
+                        ? List.of()
+                        : database.run(connection ->
+                                LogTable.withSequences(
+                                        connection,
+                                        partition,
+                                        sequences,
+                                        Math.min(bytesMax, CANDIDATE_BYTES_MAX)));
+        if (sequences.length > 0 && rows.isEmpty()) {
+            throw new StorageException(
+                    Kind.FAILED,
+                    "the database has lost event %d of partition %s; restart this node"
+                            .formatted(sequences[0], partition));
+        }
+        Page read = new Page(bytesMax);
+        rows.stream().filter(row -> row.index() <= lastIndex).forEach(read::add);
+        Search.Page page = plan.page(read.entries, entry -> entry.transaction().lastSequence());
+        int taken = page.candidates().size();
+        if (taken < rows.size() && rows.get(taken).index() > lastIndex) {
+            return new Search.Page(page.candidates(), page.lastSequence(), page.examined(), true);
+        }
+        if (!page.isLast() || lastIndex <= stored.lastIndex()) {
+            return page;
+        }
+        // The next page comes from memory.
+        return new Search.Page(
+                page.candidates(), stored.sequenceEnd() - 1, Math.max(1, page.examined()), false);
+    }
 
-@Override public boolean mayHaveTrims() { return recent.mayHaveTrims(); }
+    @Override
+    public boolean mayHaveTrims() {
+        return recent.mayHaveTrims();
+    }
 
-@Override public Map<StreamKey, Long> firstVersions(Set<StreamKey> streams, long lastIndex) {
-Map<StreamKey, Long> versions = new HashMap<>();
-List<StreamKey> unknown = new ArrayList<>();
-for (StreamKey stream : streams) {
-StreamKey trims = Trim.streamOf(stream);
-Found found = recent.stream(trims, Long.MAX_VALUE, Direction.BACKWARD, lastIndex, 1);
-if (!found.entries().isEmpty()) { versions.put(stream, Trim.firstVersion(found.entries().getFirst().transaction())); }
-else if (found.firstIndex() > 1) { unknown.add(trims); }
-}
-if (mayHaveTrims() && !unknown.isEmpty()) {
-for (Row row : database.run(connection -> LogTable.lastOfStreams(connection, partition, unknown, lastIndex))) {
-Transaction trim = require(row).transaction();
-versions.put(Trim.of(trim).stream(), Trim.firstVersion(trim));
-}
-}
-return versions;
-}
+    @Override
+    public Map<StreamKey, Long> firstVersions(Set<StreamKey> streams, long lastIndex) {
+        Map<StreamKey, Long> versions = new HashMap<>();
+        List<StreamKey> unknown = new ArrayList<>();
+        for (StreamKey stream : streams) {
+            StreamKey trims = Trim.streamOf(stream);
+            Found found = recent.stream(trims, Long.MAX_VALUE, Direction.BACKWARD, lastIndex, 1);
+            if (!found.entries().isEmpty()) {
+                versions.put(stream, Trim.firstVersion(found.entries().getFirst().transaction()));
+            } else if (found.firstIndex() > 1) {
+                unknown.add(trims);
+            }
+        }
+        if (mayHaveTrims() && !unknown.isEmpty()) {
+            for (Row row :
+                    database.run(connection ->
+                            LogTable.lastOfStreams(connection, partition, unknown, lastIndex))) {
+                Transaction trim = require(row).transaction();
+                versions.put(Trim.of(trim).stream(), Trim.firstVersion(trim));
+            }
+        }
+        return versions;
+    }
 
-// Queries of the owner of the log.
+    // Queries of the owner of the log.
 
     /// {@return the last configuration entry up to an index}
     Optional<Entry> configuration(long lastIndex) {

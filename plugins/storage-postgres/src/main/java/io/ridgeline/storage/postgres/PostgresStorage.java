@@ -88,10 +88,10 @@ final class PostgresStorage implements EventStorage {
             throw new IllegalArgumentException("bucket " + bucket);
         }
         if (buckets.isEmpty()) {
-// Here, since it may take longer than the start of a plugin is allowed to.
-QuerySchema.create(database);
-}
-return buckets.computeIfAbsent(
+            // Here, since it may take longer than the start of a plugin is allowed to.
+            QuerySchema.create(database);
+        }
+        return buckets.computeIfAbsent(
                 bucket,
                 number ->
                         new BucketLoader(

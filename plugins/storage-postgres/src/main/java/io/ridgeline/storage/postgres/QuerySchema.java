@@ -1,105 +1,116 @@
 package io.ridgeline.storage.postgres;
 
+import io.ridgeline.spi.storage.support.Term;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import io.ridgeline.spi.storage.support.Term;
+
 /// The indexes, tables and triggers for searches and trims (decision 32).
 ///
-/// They are no version of the [Schema], since the previous release would refuse that. The database derives them from the table `event`, so they stay complete while that release writes.
+/// They are no version of the [Schema], since the previous release would refuse that. The database
+/// derives them from the table `event`, so they stay complete while that release writes.
 final class QuerySchema {
-private static final System.Logger LOG = System.getLogger(QuerySchema.class.getName());
+    private static final System.Logger LOG = System.getLogger(QuerySchema.class.getName());
 
-private static final String CREATE = """
-    -- The hashes include the partition. The index event_stream finds the events that are left out.
-    CREATE INDEX event_key ON event (hashtextextended(partition_key, partition), sequence)
-      WHERE stream <> partition_key;
-    CREATE INDEX event_key_type
-      ON event (hashtextextended(type, hashtextextended(partition_key, partition)), sequence)
-      WHERE stream <> partition_key OR version >= %d;
-    -- Translates a sequence to a version of the stream that is named like its key.
-    CREATE INDEX event_key_sample ON event (hashtextextended(partition_key, partition), sequence)
-      WHERE stream = partition_key AND version & 127 = 127;
+    private static final String CREATE =
+            """
+            -- The hashes include the partition. The index event_stream finds the events that are left out.
+            CREATE INDEX event_key ON event (hashtextextended(partition_key, partition), sequence)
+              WHERE stream <> partition_key;
+            CREATE INDEX event_key_type
+              ON event (hashtextextended(type, hashtextextended(partition_key, partition)), sequence)
+              WHERE stream <> partition_key OR version >= %d;
+            -- Translates a sequence to a version of the stream that is named like its key.
+            CREATE INDEX event_key_sample ON event (hashtextextended(partition_key, partition), sequence)
+              WHERE stream = partition_key AND version & 127 = 127;
 
-    CREATE FUNCTION tag_terms(key_hash bigint, tags jsonb) RETURNS SETOF bigint
-    LANGUAGE sql IMMUTABLE AS $$
-      SELECT hashtextextended(one.value, hashtextextended(tag.key, key_hash))
-      FROM jsonb_each(tags) AS tag, jsonb_array_elements_text(tag.value) AS one
-    $$;
-    CREATE TABLE event_tag AS
-      SELECT term, sequence, partition
-      FROM event, tag_terms(hashtextextended(partition_key, partition), tags) AS term
-      WHERE tags IS NOT NULL;
-    CREATE INDEX event_tag_term ON event_tag (term, sequence);
+            CREATE FUNCTION tag_terms(key_hash bigint, tags jsonb) RETURNS SETOF bigint
+            LANGUAGE sql IMMUTABLE AS $$
+              SELECT hashtextextended(one.value, hashtextextended(tag.key, key_hash))
+              FROM jsonb_each(tags) AS tag, jsonb_array_elements_text(tag.value) AS one
+            $$;
+            CREATE TABLE event_tag AS
+              SELECT term, sequence, partition
+              FROM event, tag_terms(hashtextextended(partition_key, partition), tags) AS term
+              WHERE tags IS NOT NULL;
+            CREATE INDEX event_tag_term ON event_tag (term, sequence);
 
-    CREATE FUNCTION add_tags() RETURNS trigger LANGUAGE plpgsql AS $$
-    BEGIN
-      INSERT INTO event_tag SELECT term, NEW.sequence, NEW.partition
-      FROM tag_terms(hashtextextended(NEW.partition_key, NEW.partition), NEW.tags) AS term;
-      RETURN NULL;
-    END $$;
-    CREATE TRIGGER add_tags AFTER INSERT ON event
-      FOR EACH ROW WHEN (NEW.tags IS NOT NULL) EXECUTE FUNCTION add_tags();
+            CREATE FUNCTION add_tags() RETURNS trigger LANGUAGE plpgsql AS $$
+            BEGIN
+              INSERT INTO event_tag SELECT term, NEW.sequence, NEW.partition
+              FROM tag_terms(hashtextextended(NEW.partition_key, NEW.partition), NEW.tags) AS term;
+              RETURN NULL;
+            END $$;
+            CREATE TRIGGER add_tags AFTER INSERT ON event
+              FOR EACH ROW WHEN (NEW.tags IS NOT NULL) EXECUTE FUNCTION add_tags();
 
-    CREATE FUNCTION delete_tags() RETURNS trigger LANGUAGE plpgsql AS $$
-    DECLARE deleted bigint;
-    BEGIN
-      FOR deleted IN
-        SELECT * FROM tag_terms(hashtextextended(OLD.partition_key, OLD.partition), OLD.tags)
-      LOOP
-        DELETE FROM event_tag
-        WHERE term = deleted AND sequence = OLD.sequence AND partition = OLD.partition;
-      END LOOP;
-      RETURN NULL;
-    END $$;
-    CREATE TRIGGER delete_tags AFTER DELETE ON event
-      FOR EACH ROW WHEN (OLD.tags IS NOT NULL) EXECUTE FUNCTION delete_tags();
+            CREATE FUNCTION delete_tags() RETURNS trigger LANGUAGE plpgsql AS $$
+            DECLARE deleted bigint;
+            BEGIN
+              FOR deleted IN
+                SELECT * FROM tag_terms(hashtextextended(OLD.partition_key, OLD.partition), OLD.tags)
+              LOOP
+                DELETE FROM event_tag
+                WHERE term = deleted AND sequence = OLD.sequence AND partition = OLD.partition;
+              END LOOP;
+              RETURN NULL;
+            END $$;
+            CREATE TRIGGER delete_tags AFTER DELETE ON event
+              FOR EACH ROW WHEN (OLD.tags IS NOT NULL) EXECUTE FUNCTION delete_tags();
 
-    CREATE TABLE trimmed_stream (
-      partition integer NOT NULL,
-      partition_key text NOT NULL,
-      trim_stream text NOT NULL,
-      -- The last confirmed trim.
-      trim_index bigint NOT NULL,
-      -- The events before this version are purged.
-      next_version bigint NOT NULL,
-      -- Null if all trimmed events are purged.
-      waiting_since timestamptz,
-      PRIMARY KEY (partition, partition_key, trim_stream)
-    );
-    CREATE INDEX trimmed_stream_waiting ON trimmed_stream (waiting_since)
-      WHERE waiting_since IS NOT NULL;
+            CREATE TABLE trimmed_stream (
+              partition integer NOT NULL,
+              partition_key text NOT NULL,
+              trim_stream text NOT NULL,
+              -- The last confirmed trim.
+              trim_index bigint NOT NULL,
+              -- The events before this version are purged.
+              next_version bigint NOT NULL,
+              -- Null if all trimmed events are purged.
+              waiting_since timestamptz,
+              PRIMARY KEY (partition, partition_key, trim_stream)
+            );
+            CREATE INDEX trimmed_stream_waiting ON trimmed_stream (waiting_since)
+              WHERE waiting_since IS NOT NULL;
 
-    -- The previous release would take trims and purged entries for damage, and replace them.
-    CREATE FUNCTION refuse_old_release() RETURNS trigger LANGUAGE plpgsql AS $$
-    BEGIN
-      IF EXISTS (SELECT FROM trimmed_stream) OR EXISTS (
-        SELECT FROM replica r JOIN entry e ON e.partition = r.partition AND e.index > r.indexed
-        WHERE r.indexed >= 0 AND (kind = 8 OR substring(encoded FROM 30 FOR 1) = decode('02', 'hex')))
-      THEN
-        RAISE 'the data has trims, which this release cannot read: upgrade this node';
-      END IF;
-      RETURN NEW;
-    END $$;
-    CREATE TRIGGER refuse_old_release BEFORE UPDATE ON owner FOR EACH ROW
-      WHEN (current_setting('ridgeline.reads_trims', true) IS DISTINCT FROM 'on')
-      EXECUTE FUNCTION refuse_old_release();
-    """.formatted(Term.STREAM_HEAD_EVENTS);
+            -- The previous release would take trims and purged entries for damage, and replace them.
+            CREATE FUNCTION refuse_old_release() RETURNS trigger LANGUAGE plpgsql AS $$
+            BEGIN
+              IF EXISTS (SELECT FROM trimmed_stream) OR EXISTS (
+                SELECT FROM replica r JOIN entry e ON e.partition = r.partition AND e.index > r.indexed
+                WHERE r.indexed >= 0 AND (kind = 8 OR substring(encoded FROM 30 FOR 1) = decode('02', 'hex')))
+              THEN
+                RAISE 'the data has trims, which this release cannot read: upgrade this node';
+              END IF;
+              RETURN NEW;
+            END $$;
+            CREATE TRIGGER refuse_old_release BEFORE UPDATE ON owner FOR EACH ROW
+              WHEN (current_setting('ridgeline.reads_trims', true) IS DISTINCT FROM 'on')
+              EXECUTE FUNCTION refuse_old_release();
+            """
+                    .formatted(Term.STREAM_HEAD_EVENTS);
 
-private QuerySchema() {}
+    private QuerySchema() {}
 
-static boolean exists(Connection connection) throws SQLException {
-return LogTable.number(connection, 0, "SELECT count(to_regclass('event_tag'))") > 0;
-}
+    static boolean exists(Connection connection) throws SQLException {
+        return LogTable.number(connection, 0, "SELECT count(to_regclass('event_tag'))") > 0;
+    }
 
-/// Creates everything unless it exists. This reads all events.
-static void create(Database database) {
-database.untilDone(Database.longRunning(connection -> {
-if (exists(connection)) { return false; }
-if (LogTable.number(connection, 0, "SELECT 1 FROM replica LIMIT 1") > 0) {
-LOG.log(System.Logger.Level.INFO, "indexing the types and tags of all events; the node starts when this is done");
-}
-try (Statement statement = connection.createStatement()) { return statement.execute(CREATE); }
-}));
-}
+    /// Creates everything unless it exists. This reads all events.
+    static void create(Database database) {
+        database.untilDone(
+                Database.longRunning(connection -> {
+                    if (exists(connection)) {
+                        return false;
+                    }
+                    if (LogTable.number(connection, 0, "SELECT 1 FROM replica LIMIT 1") > 0) {
+                        LOG.log(
+                                System.Logger.Level.INFO,
+                                "indexing the types and tags of all events; the node starts when this is done");
+                    }
+                    try (Statement statement = connection.createStatement()) {
+                        return statement.execute(CREATE);
+                    }
+                }));
+    }
 }

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// The newest entries of a log, in memory: all that are not confirmed, and the confirmed ones whose
 /// events are not in the table `event` yet.
 ///
-/// The database answers queries about all entries before these. They are confirmed, so only a purge changes them. Thread-safe.
+/// The database answers queries about all entries before these. They are confirmed, so only a purge
+/// changes them. Thread-safe.
 final class RecentEntries {
     /// Consecutive entries.
     private final List<Entry> entries = new ArrayList<>();
@@ -34,7 +35,8 @@ final class RecentEntries {
     private final Map<UUID, List<EventLocation>> ids = new HashMap<>();
 
     private long firstIndex = 1;
-    private long bytes; private volatile boolean mayHaveTrims;
+    private long bytes;
+    private volatile boolean mayHaveTrims;
 
     /// The entries with events, for searches by sequence.
     private final List<Entry> transactions = new ArrayList<>();
@@ -56,7 +58,10 @@ final class RecentEntries {
         entries.add(entry);
         bytes += entry.lengthBytes();
         if (entry.hasEvents()) {
-            transactions.add(entry); if (entry.kind() == EntryKind.TRIM) { mayHaveTrims = true; }
+            transactions.add(entry);
+            if (entry.kind() == EntryKind.TRIM) {
+                mayHaveTrims = true;
+            }
             Transaction transaction = entry.transaction();
             for (StreamKey stream : transaction.streams()) {
                 streams.computeIfAbsent(stream, _ -> new ArrayDeque<>(2)).add(entry);
@@ -123,12 +128,16 @@ final class RecentEntries {
     }
 
     /// {@return false if the log has no trim, neither here nor in the database}
-boolean mayHaveTrims() { return mayHaveTrims; }
+    boolean mayHaveTrims() {
+        return mayHaveTrims;
+    }
 
-/// Sets whether the entries before these include a trim.
-void setStoredTrims(boolean hasTrims) { mayHaveTrims = hasTrims; }
+    /// Sets whether the entries before these include a trim.
+    void setStoredTrims(boolean hasTrims) {
+        mayHaveTrims = hasTrims;
+    }
 
-/// {@return the size of all entries in memory}
+    /// {@return the size of all entries in memory}
     synchronized long bytes() {
         return bytes;
     }

@@ -71,21 +71,31 @@ final class StorageVerifier {
                 > 0) {
             add("the table entry has entries of unknown partitions");
         }
-        if (QuerySchema.exists(connection)) { verifyTags(); } else { notes.add("types and tags are not indexed; the next start indexes them"); }
-return new VerificationReport(buckets, partitions, entries, events, bytes, notes, problems);
+        if (QuerySchema.exists(connection)) {
+            verifyTags();
+        } else {
+            notes.add("types and tags are not indexed; the next start indexes them");
+        }
+        return new VerificationReport(buckets, partitions, entries, events, bytes, notes, problems);
     }
 
     private void verifyTags() throws SQLException {
-long missing = Database.longRunning(_ -> count("""
-    SELECT count(*)
-    FROM event v, tag_terms(hashtextextended(partition_key, partition), tags) AS wanted
-    WHERE tags IS NOT NULL
-      AND NOT EXISTS (SELECT FROM event_tag WHERE term = wanted AND sequence = v.sequence)
-    """)).run(connection);
-if (missing > 0) { add("the table event_tag lacks " + missing + " tags"); }
-}
+        long missing =
+                Database.longRunning(_ ->
+                                count(
+                                        """
+                                        SELECT count(*)
+                                        FROM event v, tag_terms(hashtextextended(partition_key, partition), tags) AS wanted
+                                        WHERE tags IS NOT NULL
+                                          AND NOT EXISTS (SELECT FROM event_tag WHERE term = wanted AND sequence = v.sequence)
+                                        """))
+                        .run(connection);
+        if (missing > 0) {
+            add("the table event_tag lacks " + missing + " tags");
+        }
+    }
 
-private void add(String problem) {
+    private void add(String problem) {
         if (problems.size() < PROBLEMS_MAX) {
             problems.add(problem);
         }

@@ -29,11 +29,17 @@ class PostgresStorageContractTest extends DurableStorageContract {
         return settings;
     }
 
-    @Override protected boolean hasQueryIndex() { return true; }
+    @Override
+    protected boolean hasQueryIndex() {
+        return true;
+    }
 
-@Override protected boolean purgesTrimmedEvents() { return true; }
+    @Override
+    protected boolean purgesTrimmedEvents() {
+        return true;
+    }
 
-@Override
+    @Override
     protected void damage(Path dataFolder, ByteBuffer entry) throws SQLException {
         byte[] bytes = new byte[entry.remaining()];
         entry.get(bytes);

@@ -1,111 +1,166 @@
 package io.ridgeline.storage.postgres;
 
-import org.junit.jupiter.api.AfterEach;
-import io.ridgeline.spi.storage.EventStorage;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import io.ridgeline.spi.storage.LogBucket;
-import java.util.Map;
-import io.ridgeline.spi.PartitionId;
-import io.ridgeline.spi.storage.PartitionLog;
-import io.ridgeline.spi.event.Query;
-import java.sql.SQLException;
-import io.ridgeline.spi.storage.Search;
-import io.ridgeline.spi.tck.SearchResult;
-import io.ridgeline.spi.event.StreamKey;
-import io.ridgeline.spi.event.Tag;
-import org.junit.jupiter.api.Test;
-import io.ridgeline.spi.tck.TestEntries;
-import java.util.concurrent.TimeUnit;
-import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Query;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Tag;
+import io.ridgeline.spi.storage.EventStorage;
+import io.ridgeline.spi.storage.LogBucket;
+import io.ridgeline.spi.storage.PartitionLog;
+import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.tck.SearchResult;
+import io.ridgeline.spi.tck.TestEntries;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
 class QuerySchemaTest {
-private static final PartitionId P = new PartitionId(3);
-private static final List<Tag> TAGS = List.of(new Tag("a", "1"), new Tag("a", "2"));
-private static final Search SEARCH = new Search("k", new Query(List.of(new Query.Item(List.of("T"), TAGS))), -1);
+    private static final PartitionId P = new PartitionId(3);
+    private static final List<Tag> TAGS = List.of(new Tag("a", "1"), new Tag("a", "2"));
+    private static final Search SEARCH =
+            new Search("k", new Query(List.of(new Query.Item(List.of("T"), TAGS))), -1);
 
-private final Map<String, String> settings = TestDatabase.shared().newSettings();
-private EventStorage storage = TestStorage.open(settings);
-private LogBucket bucket = storage.bucket(0);
-private PartitionLog log = bucket.open(P);
+    private final Map<String, String> settings = TestDatabase.shared().newSettings();
+    private EventStorage storage = TestStorage.open(settings);
+    private LogBucket bucket = storage.bucket(0);
+    private PartitionLog log = bucket.open(P);
 
-@AfterEach void close() { storage.close(); }
+    @AfterEach
+    void close() {
+        storage.close();
+    }
 
-private void reopen() { storage.close(); storage = TestStorage.open(settings); bucket = storage.bucket(0); log = bucket.open(P); }
+    private void reopen() {
+        storage.close();
+        storage = TestStorage.open(settings);
+        bucket = storage.bucket(0);
+        log = bucket.open(P);
+    }
 
-private void append(int count, int dataBytes) {
-for (int i = 0; i < count; i++) {
-UUID id = TestEntries.id(log.state().nextSequence());
-log.append(TestEntries.next(log, P, 1, "k", List.of(TestEntries.event(id, "s", "T", TAGS, dataBytes))));
-}
-confirm();
-}
+    private void append(int count, int dataBytes) {
+        for (int i = 0; i < count; i++) {
+            UUID id = TestEntries.id(log.state().nextSequence());
+            log.append(
+                    TestEntries.next(
+                            log,
+                            P,
+                            1,
+                            "k",
+                            List.of(TestEntries.event(id, "s", "T", TAGS, dataBytes))));
+        }
+        confirm();
+    }
 
-private void confirm() {
-bucket.sync();
-log.confirm(log.state().last());
-while (bucket.maintain()) { LockSupport.parkNanos(1_000_000); }
-}
+    private void confirm() {
+        bucket.sync();
+        log.confirm(log.state().last());
+        while (bucket.maintain()) {
+            LockSupport.parkNanos(1_000_000);
+        }
+    }
 
-private List<Long> matches(Search search) { return SearchResult.of(log.reader(), search, log.state().last().index(), 1 << 20).sequences(); }
+    private List<Long> matches(Search search) {
+        return SearchResult.of(log.reader(), search, log.state().last().index(), 1 << 20)
+                .sequences();
+    }
 
-private long number(String sql) throws SQLException { return Long.parseLong(TestDatabase.query(settings, sql)); }
+    private long number(String sql) throws SQLException {
+        return Long.parseLong(TestDatabase.query(settings, sql));
+    }
 
-private List<String> problems() { storage.close(); return new PostgresStorageProvider().verify(TestStorage.context(settings)).problems(); }
+    private List<String> problems() {
+        storage.close();
+        return new PostgresStorageProvider().verify(TestStorage.context(settings)).problems();
+    }
 
-@Test void eventsOfThePreviousReleaseAreIndexedWithoutANewVersion() throws SQLException {
-append(3, 1);
-TestDatabase.execute(settings, """
-    DROP FUNCTION add_tags, delete_tags, tag_terms, refuse_old_release CASCADE;
-    DROP TABLE event_tag, trimmed_stream;
-    DROP INDEX event_key, event_key_type, event_key_sample
-    """);
-assertThat(problems()).isEmpty();
-reopen();
-assertThat(matches(SEARCH)).containsExactly(0L, 1L, 2L);
-assertThat(number("SELECT max(version) FROM schema_version")).isEqualTo(1);
-TestDatabase.execute(settings, "DELETE FROM event_tag WHERE sequence = 1");
-assertThat(problems()).containsExactly("the table event_tag lacks 2 tags");
-}
+    @Test
+    void eventsOfThePreviousReleaseAreIndexedWithoutANewVersion() throws SQLException {
+        append(3, 1);
+        TestDatabase.execute(
+                settings,
+                """
+                DROP FUNCTION add_tags, delete_tags, tag_terms, refuse_old_release CASCADE;
+                DROP TABLE event_tag, trimmed_stream;
+                DROP INDEX event_key, event_key_type, event_key_sample
+                """);
+        assertThat(problems()).isEmpty();
+        reopen();
+        assertThat(matches(SEARCH)).containsExactly(0L, 1L, 2L);
+        assertThat(number("SELECT max(version) FROM schema_version")).isEqualTo(1);
+        TestDatabase.execute(settings, "DELETE FROM event_tag WHERE sequence = 1");
+        assertThat(problems()).containsExactly("the table event_tag lacks 2 tags");
+    }
 
-@Test void thePreviousReleaseIsRefusedFromTheFirstTrimOn() throws SQLException {
-String takeOver = "UPDATE owner SET opened_at = now()";
-append(1, 1);
-TestDatabase.execute(settings, takeOver);
-log.append(TestEntries.trim(log, P, 1, new StreamKey("k", "s"), 1));
-bucket.sync();
-assertThatThrownBy(() -> TestDatabase.execute(settings, takeOver)).hasMessageContaining("upgrade this node");
-}
+    @Test
+    void thePreviousReleaseIsRefusedFromTheFirstTrimOn() throws SQLException {
+        String takeOver = "UPDATE owner SET opened_at = now()";
+        append(1, 1);
+        TestDatabase.execute(settings, takeOver);
+        log.append(TestEntries.trim(log, P, 1, new StreamKey("k", "s"), 1));
+        bucket.sync();
+        assertThatThrownBy(() -> TestDatabase.execute(settings, takeOver))
+                .hasMessageContaining("upgrade this node");
+    }
 
-@Test void recentAndPrefetchedSearchesNeedNoFurtherQuery() throws SQLException {
-// More than stays in memory.
-append(6, 500_000);
-assertThat(matches(SEARCH)).hasSize(6);
-List<Search> unique = List.of(new Search("x", SEARCH.query(), -1), new Search("y", SEARCH.query(), -1));
-unique.forEach(log::prefetch);
-assertThat(matches(unique.getFirst())).isEmpty();
-TestDatabase.execute(settings, "DROP TABLE event, entry CASCADE");
-assertThat(matches(unique.getLast())).isEmpty();
-assertThat(matches(SEARCH.after(3))).containsExactly(4L, 5L);
-}
+    @Test
+    void recentAndPrefetchedSearchesNeedNoFurtherQuery() throws SQLException {
+        // More than stays in memory.
+        append(6, 500_000);
+        assertThat(matches(SEARCH)).hasSize(6);
+        List<Search> unique =
+                List.of(new Search("x", SEARCH.query(), -1), new Search("y", SEARCH.query(), -1));
+        unique.forEach(log::prefetch);
+        assertThat(matches(unique.getFirst())).isEmpty();
+        TestDatabase.execute(settings, "DROP TABLE event, entry CASCADE");
+        assertThat(matches(unique.getLast())).isEmpty();
+        assertThat(matches(SEARCH.after(3))).containsExactly(4L, 5L);
+    }
 
-@Test void aPurgeContinuesAfterARestartAndShrinksTheRows() throws Exception {
-append(300, 1_000);
-log.append(TestEntries.trim(log, P, 1, new StreamKey("k", "s"), 299));
-confirm();
-reopen();
-bucket.maintain();
-long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-while (number("SELECT count(waiting_since) FROM trimmed_stream") > 0) {
-assertThat(System.nanoTime() - deadline).as("time to purge").isNegative();
-Thread.sleep(20);
-}
-assertThat(number("SELECT sum(pg_column_size(encoded)) FROM entry")).isLessThan(45_000);
-assertThat(number("SELECT count(*) FROM event_tag")).isEqualTo(2);
-assertThat(number("SELECT sum(length(data_bytes)) FROM events WHERE stream = 's'")).isEqualTo(1_000);
-assertThat(matches(SEARCH)).containsExactly(299L);
-assertThat(problems()).isEmpty();
-}
+    @Test
+    void aLongSearchInMemorySeesEachNewTag() {
+        append(300, 1);
+        for (String value : List.of("truncated", "replacement")) {
+            List<Tag> tags = List.of(new Tag("a", value));
+            Search search =
+                    new Search("k", new Query(List.of(new Query.Item(List.of(), tags))), -1);
+            assertThat(matches(search)).isEmpty();
+            log.truncateAfter(300);
+            log.append(
+                    TestEntries.next(
+                            log,
+                            P,
+                            1,
+                            "k",
+                            List.of(TestEntries.event(TestEntries.id(300), "s", "T", tags, 1))));
+            assertThat(matches(search)).containsExactly(300L);
+        }
+    }
+
+    @Test
+    void aPurgeContinuesAfterARestartAndShrinksTheRows() throws Exception {
+        append(300, 1_000);
+        log.append(TestEntries.trim(log, P, 1, new StreamKey("k", "s"), 299));
+        confirm();
+        reopen();
+        bucket.maintain();
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (number("SELECT count(waiting_since) FROM trimmed_stream") > 0) {
+            assertThat(System.nanoTime() - deadline).as("time to purge").isNegative();
+            Thread.sleep(20);
+        }
+        assertThat(number("SELECT sum(pg_column_size(encoded)) FROM entry")).isLessThan(45_000);
+        assertThat(number("SELECT count(*) FROM event_tag")).isEqualTo(2);
+        assertThat(number("SELECT sum(length(data_bytes)) FROM events WHERE stream = 's'"))
+                .isEqualTo(1_000);
+        assertThat(matches(SEARCH)).containsExactly(299L);
+        assertThat(problems()).isEmpty();
+    }
 }

@@ -47,7 +47,7 @@ public final class GuardedLogReader implements LogReader {
     }
 
     /// Runs a query of the storage itself under the same guard. It must not use this reader.
-public <T> T query(Supplier<T> query) {
+    public <T> T query(Supplier<T> query) {
         long stamp = lock.readLock();
         try {
             if (isRemoved) {

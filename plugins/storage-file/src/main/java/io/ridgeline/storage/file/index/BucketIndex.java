@@ -1,10 +1,10 @@
 package io.ridgeline.storage.file.index;
 
-import io.ridgeline.spi.storage.support.Term;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.support.Term;
 import io.ridgeline.storage.file.manifest.EntryLocation;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -86,11 +86,20 @@ public final class BucketIndex implements AutoCloseable {
         return streamVersions;
     }
 
-    /// {@return the number of event ids or of terms, whichever is higher, that are in memory and have not begun to move to a run}
-public int bufferedPostings() { synchronized (lock) { return Math.max(memTables.getLast().idCount(), bufferedTerms()); } }
+    /// {@return the number of event ids or of terms, whichever is higher, that are in memory and
+    /// have not begun to move to a run}
+    public int bufferedPostings() {
+        synchronized (lock) {
+            return Math.max(memTables.getLast().idCount(), bufferedTerms());
+        }
+    }
 
-/// {@return the number of terms that are in memory and have not begun to move to a run}
-int bufferedTerms() { synchronized (lock) { return memTables.getLast().termCount(); } }
+    /// {@return the number of terms that are in memory and have not begun to move to a run}
+    int bufferedTerms() {
+        synchronized (lock) {
+            return memTables.getLast().termCount();
+        }
+    }
 
     /// Notes that all changes so far are durable.
     public void synced() {
@@ -219,32 +228,41 @@ int bufferedTerms() { synchronized (lock) { return memTables.getLast().termCount
         return found;
     }
 
-    /// {@return at least the first `max` entries with a term from an index on, in no particular order}
-Postings findTerm(long key, int logId, long firstIndex, int max) {
-Postings found = new Postings();
-SortedRunSet current;
-synchronized (lock) {
-current = runs.retain();
-memTables.forEach(table -> table.findTerm(key, logId, firstIndex, max, found));
-}
-try (current) { current.findTerm(key, logId, firstIndex, max, found); }
-return found;
-}
+    /// {@return at least the first `max` entries with a term from an index on, in no particular
+    /// order}
+    Postings findTerm(long key, int logId, long firstIndex, int max) {
+        Postings found = new Postings();
+        SortedRunSet current;
+        synchronized (lock) {
+            current = runs.retain();
+            memTables.forEach(table -> table.findTerm(key, logId, firstIndex, max, found));
+        }
+        try (current) {
+            current.findTerm(key, logId, firstIndex, max, found);
+        }
+        return found;
+    }
 
-/// {@return the entries with the first [Term#STREAM_HEAD_EVENTS] events of a stream, at least those from an index on}
-Postings findStreamHead(long key, int logId, long firstIndex) {
-long lastVersion = Term.STREAM_HEAD_EVENTS - 1;
-Postings found = new Postings();
-SortedRunSet current;
-synchronized (lock) {
-current = runs.retain();
-for (MemTable table : memTables) { table.postings(PostingKind.STREAMS).postingsUpTo(key, logId, lastVersion, Integer.MAX_VALUE, found); }
-}
-try (current) { current.findStreamHead(key, logId, firstIndex, lastVersion, found); }
-return found;
-}
+    /// {@return the entries with the first [Term#STREAM_HEAD_EVENTS] events of a stream, at least
+    /// those from an index on}
+    Postings findStreamHead(long key, int logId, long firstIndex) {
+        long lastVersion = Term.STREAM_HEAD_EVENTS - 1;
+        Postings found = new Postings();
+        SortedRunSet current;
+        synchronized (lock) {
+            current = runs.retain();
+            for (MemTable table : memTables) {
+                table.postings(PostingKind.STREAMS)
+                        .postingsUpTo(key, logId, lastVersion, Integer.MAX_VALUE, found);
+            }
+        }
+        try (current) {
+            current.findStreamHead(key, logId, firstIndex, lastVersion, found);
+        }
+        return found;
+    }
 
-// Flushes and merges, for one thread at a time.
+    // Flushes and merges, for one thread at a time.
 
     /// {@return the confirmed entries in memory, which are to be written to a run; null if there
     /// are none}

@@ -85,11 +85,8 @@ final class EntryTable implements AutoCloseable {
         if (sequence < range.firstSequence) {
             return -1;
         }
-        BlockReader.Block first = find(range.logId, range.firstIndex);
-long low = first.number();
-// Most searches start at the beginning of the log.
-boolean isInFirst = sequence == 0 && new Block(first).nextSequence() > 0;
-long high = isInFirst ? low : find(range.logId, range.lastIndex).number();
+        long low = find(range.logId, range.firstIndex).number();
+        long high = find(range.logId, range.lastIndex).number();
         while (low < high) {
             long middle = (low + high + 1) >>> 1;
             if (new Block(blocks.block(middle)).firstSequences[0] <= sequence) {
@@ -179,9 +176,7 @@ long high = isInFirst ? low : find(range.logId, range.lastIndex).number();
             }
         }
 
-        long nextSequence() { return firstSequences[count - 1] + eventCounts[count - 1]; }
-
-boolean contains(long index) {
+        boolean contains(long index) {
             return index >= firstIndex && index < firstIndex + count;
         }
     }

@@ -55,14 +55,18 @@ final class Hashes {
     }
 
     /// {@return the seed for the terms under a partition key}
-///
-/// @param partitionKey the hash of the key
-static long termSeed(long logSalt, long partitionKey) { return mix(partitionKey ^ logSalt); }
+    ///
+    /// @param partitionKey the hash of the key
+    static long termSeed(long logSalt, long partitionKey) {
+        return mix(partitionKey ^ logSalt);
+    }
 
-/// {@return the key under which the trims of a log are listed}
-static long trims(long logSalt) { return mix(logSalt + GOLDEN); }
+    /// {@return the key under which the trims of a log are listed}
+    static long trims(long logSalt) {
+        return mix(logSalt + GOLDEN);
+    }
 
-/// {@return a number of which each bit depends on all bits of the argument}
+    /// {@return a number of which each bit depends on all bits of the argument}
     static long mix(long value) {
         long mixed = (value ^ value >>> 30) * 0xBF58476D1CE4E5B9L;
         mixed = (mixed ^ mixed >>> 27) * 0x94D049BB133111EBL;

@@ -23,7 +23,7 @@ public final class IndexCompactor implements AutoCloseable {
     /// The number of full segments that recovery may have to read.
     private static final int SEGMENTS_BEHIND_MAX = 2;
 
-private static final int FLUSHES_BEHIND_MAX = 4;
+    private static final int FLUSHES_BEHIND_MAX = 4;
 
     private final BucketFolder folder;
     private final Disk disk;
@@ -83,10 +83,14 @@ private static final int FLUSHES_BEHIND_MAX = 4;
     }
 
     /// {@return whether terms arrive faster than they are flushed; any thread may ask}
-public boolean isFlushOverdue() { return index.bufferedTerms() >= (long) FLUSHES_BEHIND_MAX * flushEvents; }
+    public boolean isFlushOverdue() {
+        return index.bufferedTerms() >= (long) FLUSHES_BEHIND_MAX * flushEvents;
+    }
 
-private boolean isFlushDue(long segment) {
-        int postings = index.bufferedPostings(); return postings >= flushEvents || (postings > 0 && segment - folder.manifest().scanFrom() > SEGMENTS_BEHIND_MAX);
+    private boolean isFlushDue(long segment) {
+        int postings = index.bufferedPostings();
+        return postings >= flushEvents
+                || (postings > 0 && segment - folder.manifest().scanFrom() > SEGMENTS_BEHIND_MAX);
     }
 
     /// Does a piece of work.

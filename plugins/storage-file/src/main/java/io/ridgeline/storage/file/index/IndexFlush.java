@@ -1,9 +1,9 @@
 package io.ridgeline.storage.file.index;
 
-import java.util.ArrayList;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.storage.file.disk.Disk;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,15 +92,18 @@ final class IndexFlush {
                     });
         }
         postings.sort();
-List<PackedTerms> packed = new ArrayList<>();
-if (kind == PostingKind.TERMS) { tables.forEach(table -> packed.addAll(table.packed(this::contains))); }
-PackedTerms.Merger merger = new PackedTerms.Merger(packed);
-long rows = postings.count() + packed.stream().mapToLong(PackedTerms::count).sum();
-        try (PostingTable.Writer out =
-                new PostingTable.Writer(disk, path, kind, rows)) {
+        List<PackedTerms> packed = new ArrayList<>();
+        if (kind == PostingKind.TERMS) {
+            tables.forEach(table -> packed.addAll(table.packed(this::contains)));
+        }
+        PackedTerms.Merger merger = new PackedTerms.Merger(packed);
+        long rows = postings.count() + packed.stream().mapToLong(PackedTerms::count).sum();
+        try (PostingTable.Writer out = new PostingTable.Writer(disk, path, kind, rows)) {
             for (int i = 0; i < postings.count(); i++) {
-                merger.writeBefore(postings.key(i), postings.second(i), out); out.add(postings.key(i), postings.second(i), postings.third(i));
-            } merger.writeRest(out);
+                merger.writeBefore(postings.key(i), postings.second(i), out);
+                out.add(postings.key(i), postings.second(i), postings.third(i));
+            }
+            merger.writeRest(out);
             IdRange idRange = new IdRange();
             if (kind == PostingKind.IDS) {
                 tables.forEach(table -> idRange.addAll(table.idRange()));

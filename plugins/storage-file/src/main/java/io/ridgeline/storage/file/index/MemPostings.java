@@ -30,9 +30,11 @@ final class MemPostings {
     /// Whether two streams have the same key, so that the versions under a key are not in order.
     private boolean hasCollision;
 
-    int count() { return count; }
+    int count() {
+        return count;
+    }
 
-/// Removes all postings, and keeps the capacity.
+    /// Removes all postings, and keeps the capacity.
     void clear() {
         newestPostings.clear();
         count = 0;

@@ -1,8 +1,8 @@
 package io.ridgeline.storage.file.index;
 
 import java.util.ArrayList;
-import java.util.List;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongPredicate;
@@ -13,8 +13,8 @@ final class MemTable {
     private final LongMultimap ids = new LongMultimap();
     private final IdRange idRange = new IdRange();
     private final Map<PostingKind, MemPostings> versioned = new EnumMap<>(PostingKind.class);
-private final List<PackedTerms> packed = new ArrayList<>();
-private int packedCount;
+    private final List<PackedTerms> packed = new ArrayList<>();
+    private int packedCount;
 
     MemTable() {
         for (PostingKind kind : PostingKind.values()) {
@@ -26,7 +26,9 @@ private int packedCount;
 
     /// Removes all postings, and keeps the capacity.
     void clear() {
-        ids.clear(); packed.clear(); packedCount = 0;
+        ids.clear();
+        packed.clear();
+        packedCount = 0;
         idRange.clear();
         versioned.values().forEach(MemPostings::clear);
     }
@@ -35,31 +37,47 @@ private int packedCount;
         return ids.size();
     }
 
-    int termCount() { return postings(PostingKind.TERMS).count() + packedCount; }
+    int termCount() {
+        return postings(PostingKind.TERMS).count() + packedCount;
+    }
 
-/// Adds the terms of an entry.
-///
-/// @param keys distinct, in ascending order
-void addTerms(long[] keys, long entryRef) {
-if (keys.length >= PackedTerms.COUNT_MIN) { addPacked(new PackedTerms(entryRef, keys)); return; }
-for (long key : keys) { add(PostingKind.TERMS, key, EntryRef.index(entryRef), entryRef); }
-}
+    /// Adds the terms of an entry.
+    ///
+    /// @param keys distinct, in ascending order
+    void addTerms(long[] keys, long entryRef) {
+        if (keys.length >= PackedTerms.COUNT_MIN) {
+            addPacked(new PackedTerms(entryRef, keys));
+            return;
+        }
+        for (long key : keys) {
+            add(PostingKind.TERMS, key, EntryRef.index(entryRef), entryRef);
+        }
+    }
 
-private void addPacked(PackedTerms terms) { packed.add(terms); packedCount += terms.count(); }
+    private void addPacked(PackedTerms terms) {
+        packed.add(terms);
+        packedCount += terms.count();
+    }
 
-/// {@return the packed terms of some entries, which [#forEach] does not visit}
-List<PackedTerms> packed(LongPredicate isWanted) { return packed.stream().filter(terms -> isWanted.test(terms.entryRef)).toList(); }
+    /// {@return the packed terms of some entries, which [#forEach] does not visit}
+    List<PackedTerms> packed(LongPredicate isWanted) {
+        return packed.stream().filter(terms -> isWanted.test(terms.entryRef)).toList();
+    }
 
-/// Finds at least the first `max` entries with a term from an index on, in no particular order.
-void findTerm(long key, int logId, long firstIndex, int max, Postings found) {
-postings(PostingKind.TERMS).postingsAfter(key, logId, firstIndex - 1, max, found);
-for (PackedTerms terms : packed) {
-long index = EntryRef.index(terms.entryRef);
-if (EntryRef.logId(terms.entryRef) == logId && index >= firstIndex && terms.contains(key)) { found.add(index, index); }
-}
-}
+    /// Finds at least the first `max` entries with a term from an index on, in no particular order.
+    void findTerm(long key, int logId, long firstIndex, int max, Postings found) {
+        postings(PostingKind.TERMS).postingsAfter(key, logId, firstIndex - 1, max, found);
+        for (PackedTerms terms : packed) {
+            long index = EntryRef.index(terms.entryRef);
+            if (EntryRef.logId(terms.entryRef) == logId
+                    && index >= firstIndex
+                    && terms.contains(key)) {
+                found.add(index, index);
+            }
+        }
+    }
 
-/// {@return the range of the event ids; it may be larger than necessary}
+    /// {@return the range of the event ids; it may be larger than necessary}
     IdRange idRange() {
         return idRange;
     }
@@ -110,7 +128,8 @@ if (EntryRef.logId(terms.entryRef) == logId && index >= firstIndex && terms.cont
 
     /// Adds some of the entries of another table.
     void addAll(MemTable other, LongPredicate isWanted) {
-        idRange.addAll(other.idRange); other.packed(isWanted).forEach(this::addPacked);
+        idRange.addAll(other.idRange);
+        other.packed(isWanted).forEach(this::addPacked);
         for (PostingKind kind : PostingKind.values()) {
             other.forEach(
                     kind, isWanted, (key, version, entryRef) -> add(kind, key, version, entryRef));

@@ -1,25 +1,27 @@
 package io.ridgeline.storage.file.index;
 
-import java.util.Arrays;
-import io.ridgeline.spi.storage.EntryKind;
-import java.util.HashMap;
-import java.util.stream.LongStream;
-import java.util.Map;
-import io.ridgeline.spi.storage.Search;
-import io.ridgeline.spi.storage.support.SearchPlan;
-import io.ridgeline.spi.storage.support.Term;
 import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
+import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.storage.support.SearchPlan;
+import io.ridgeline.spi.storage.support.Term;
 import io.ridgeline.storage.file.manifest.EntryLocation;
 import io.ridgeline.storage.file.segment.Location;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// The index of one partition's log. It maps indexes, sequences, event ids, streams and terms to entries.
+/// The index of one partition's log. It maps indexes, sequences, event ids, streams and terms to
+/// entries.
 ///
 /// The end of the log is in memory, the rest in sorted runs. Queries by id or stream return
 /// candidates, since they compare hashes: the caller checks the entries.
@@ -41,7 +43,9 @@ public final class PartitionIndex {
     private LogTail tail = new LogTail(1);
 
     private long flushLimit;
-    private long nextSequence; private boolean mayHaveMissing; private volatile boolean mayHaveTrims;
+    private long nextSequence;
+    private boolean mayHaveMissing;
+    private volatile boolean mayHaveTrims;
 
     PartitionIndex(BucketIndex bucket, Object lock, Hashes hashes, int logId) {
         this.bucket = bucket;
@@ -95,7 +99,8 @@ public final class PartitionIndex {
                 transaction,
                 hashes,
                 salt,
-                (kind, key, version) -> table.add(kind, key, version, entryRef)); addTerms(entry, table);
+                (kind, key, version) -> table.add(kind, key, version, entryRef));
+        addTerms(entry, table);
         Events events = transaction.events();
         while (events.next()) {
             table.idRange().add(events.idHigh());
@@ -109,20 +114,30 @@ public final class PartitionIndex {
     }
 
     private void addTerms(Entry entry, MemTable table) {
-table.addTerms(terms(entry, hashes, salt), EntryRef.of(logId, entry.index()));
-if (entry.kind() == EntryKind.TRIM) { mayHaveTrims = true; }
-}
+        table.addTerms(terms(entry, hashes, salt), EntryRef.of(logId, entry.index()));
+        if (entry.kind() == EntryKind.TRIM) {
+            mayHaveTrims = true;
+        }
+    }
 
-/// {@return the keys of kind [PostingKind#TERMS] of an entry with events, in ascending order}
-static long[] terms(Entry entry, Hashes hashes, long salt) {
-Transaction transaction = entry.transaction();
-String key = transaction.partitionKey();
-boolean isStreamHead = transaction.streams().size() == 1 && transaction.streams().getFirst().stream().equals(key) && transaction.firstVersion(0) < Term.STREAM_HEAD_EVENTS;
-long[] terms = Term.hashes(transaction, Hashes.termSeed(salt, hashes.text(key)), isStreamHead);
-return entry.kind() == EntryKind.TRIM ? LongStream.concat(Arrays.stream(terms), LongStream.of(Hashes.trims(salt))).sorted().toArray() : terms;
-}
+    /// {@return the keys of kind [PostingKind#TERMS] of an entry with events, in ascending order}
+    static long[] terms(Entry entry, Hashes hashes, long salt) {
+        Transaction transaction = entry.transaction();
+        String key = transaction.partitionKey();
+        boolean isStreamHead =
+                transaction.streams().size() == 1
+                        && transaction.streams().getFirst().stream().equals(key)
+                        && transaction.firstVersion(0) < Term.STREAM_HEAD_EVENTS;
+        long[] terms =
+                Term.hashes(transaction, Hashes.termSeed(salt, hashes.text(key)), isStreamHead);
+        return entry.kind() == EntryKind.TRIM
+                ? LongStream.concat(Arrays.stream(terms), LongStream.of(Hashes.trims(salt)))
+                        .sorted()
+                        .toArray()
+                : terms;
+    }
 
-/// Visits the keys under which a transaction is indexed, apart from its [#terms].
+    /// Visits the keys under which a transaction is indexed, apart from its [#terms].
     ///
     /// @param salt the salt of the log
     static void forEachKey(Transaction transaction, Hashes hashes, long salt, KeyVisitor visitor) {
@@ -150,7 +165,8 @@ return entry.kind() == EntryKind.TRIM ? LongStream.concat(Arrays.stream(terms), 
     public void addMissing(long lastIndex, long epoch) {
         synchronized (lock) {
             while (tail.indexEnd() <= lastIndex) {
-                mayHaveMissing = true; tail.add(Location.MISSING, 0, 0, nextSequence, epoch, 0, null);
+                mayHaveMissing = true;
+                tail.add(Location.MISSING, 0, 0, nextSequence, epoch, 0, null);
             }
         }
     }
@@ -176,11 +192,11 @@ return entry.kind() == EntryKind.TRIM ? LongStream.concat(Arrays.stream(terms), 
                 bucket.addOldest(earlier);
                 bucket.streamVersions().removeAll(logId);
             } else if (entry.hasEvents()) {
-// The copy may have tags that were purged from the damaged entry.
-MemTable earlier = new MemTable();
-addTerms(entry, earlier);
-bucket.addOldest(earlier);
-}
+                // The copy may have tags that were purged from the damaged entry.
+                MemTable earlier = new MemTable();
+                addTerms(entry, earlier);
+                bucket.addOldest(earlier);
+            }
             long sequence =
                     entry.hasEvents()
                             ? entry.transaction().firstSequence()
@@ -219,7 +235,8 @@ bucket.addOldest(earlier);
             logId = newLogId;
             salt = hashes.logSalt(newLogId);
             tail = new LogTail(1);
-            flushLimit = 0; mayHaveTrims = false;
+            flushLimit = 0;
+            mayHaveTrims = false;
             nextSequence = 0;
         }
     }
@@ -236,10 +253,12 @@ bucket.addOldest(earlier);
         synchronized (lock) {
             tail = new LogTail(lastIndex + 1);
         }
-try { mayHaveTrims = nextTrim(1, lastIndex) > 0; } catch (DamagedIndexException e) {
-// Queries report the damage.
-mayHaveTrims = true;
-}
+        try {
+            mayHaveTrims = nextTrim(1, lastIndex) > 0;
+        } catch (DamagedIndexException e) {
+            // Queries report the damage.
+            mayHaveTrims = true;
+        }
         return lastIndex;
     }
 
@@ -466,18 +485,20 @@ mayHaveTrims = true;
         EntryLocations known = new EntryLocations(1);
         findEntries(index, index, known);
         return known.count() > 0
-                && (known.length(0) == entry.lengthBytes() || mayDifferByPurge(entry, known.length(0)))
+                && (known.length(0) == entry.lengthBytes()
+                        || mayDifferByPurge(entry, known.length(0)))
                 && epochAt(index) == entry.epoch()
                 && (!entry.hasEvents()
                         || entry.transaction().lastSequence() + 1 == nextSequenceAfter(index));
     }
 
     /// The index does not know whether an entry was purged when it got its length.
-private static boolean mayDifferByPurge(Entry entry, int knownLength) {
-return entry.kind() == EntryKind.TRANSACTION && (entry.isPurged() || entry.lengthBytes() > knownLength);
-}
+    private static boolean mayDifferByPurge(Entry entry, int knownLength) {
+        return entry.kind() == EntryKind.TRANSACTION
+                && (entry.isPurged() || entry.lengthBytes() > knownLength);
+    }
 
-/// {@return whether a run has the same entry at another location}
+    /// {@return whether a run has the same entry at another location}
     public boolean isInRunElsewhere(Entry entry, long location) {
         try (SortedRunSet runs = bucket.acquireRuns()) {
             SortedRunSet.Cursor cursor = runs.cursor(logId);
@@ -519,73 +540,105 @@ return entry.kind() == EntryKind.TRANSACTION && (entry.isPurged() || entry.lengt
 
     // Searches and trims.
 
-/// {@return the first missing entry that may have events after a sequence; −1 if there is none}
-public long firstMissingAfter(long sequence) {
-synchronized (lock) {
-long missing = mayHaveMissing ? tail.nextMissing(0) : -1;
-mayHaveMissing = missing >= 0;
-while (missing >= 0 && tail.nextKnownSequence(missing) <= sequence + 1) { missing = tail.nextMissing(missing + 1); }
-return missing;
-}
-}
+    /// {@return the first missing entry that may have events after a sequence; −1 if there is none}
+    public long firstMissingAfter(long sequence) {
+        synchronized (lock) {
+            long missing = mayHaveMissing ? tail.nextMissing(0) : -1;
+            mayHaveMissing = missing >= 0;
+            while (missing >= 0 && tail.nextKnownSequence(missing) <= sequence + 1) {
+                missing = tail.nextMissing(missing + 1);
+            }
+            return missing;
+        }
+    }
 
-/// {@return the plan for the next page of a search, by log index; null if its range has no events}
-public @Nullable SearchPlan plan(Search search, long lastIndex) {
-long last = Math.min(lastIndex, indexEnd() - 1);
-long first = indexOfSequence(search.afterSequence() + 1);
-if (first > last || nextSequenceAfter(first) - 1 <= search.afterSequence()) { return null; }
-String key = search.partitionKey();
-long keyHash = hashes.text(key);
-List<Term> terms = Term.of(search.query());
-int max = SearchPlan.postingsMax(terms.size());
-long[] head = {};
-if (!terms.stream().allMatch(Term.Tagged.class::isInstance)) {
-long stream = hashes.stream(salt, keyHash, new StreamKey(key, key));
-head = bucket.findStreamHead(stream, logId, first).indexesBetween(first, last);
-head = Arrays.copyOf(head, Math.min(head.length, max));
-}
-Map<Term, long[]> postings = new HashMap<>();
-for (Term term : terms) {
-Postings found = bucket.findTerm(term.hash(Hashes.termSeed(salt, keyHash)), logId, first, max);
-if (!(term instanceof Term.Tagged)) { found.addIndexes(head); }
-postings.put(term, found.indexesBetween(first, last));
-}
-return new SearchPlan(search.query(), postings, max);
-}
+    /// {@return the plan for the next page of a search, by log index; null if its range has no
+    /// events}
+    public @Nullable SearchPlan plan(Search search, long lastIndex) {
+        long last = Math.min(lastIndex, indexEnd() - 1);
+        long after = search.afterSequence();
+        long first = after < 0 ? 1 : indexOfSequence(after + 1);
+        if (first > last || (after >= 0 && nextSequenceAfter(first) - 1 <= after)) {
+            return null;
+        }
+        SearchPlan small = plan(search, first, last, SearchPlan.FEW_POSTINGS);
+        return small.isComplete()
+                ? small
+                : plan(search, first, last, SearchPlan.postingsMax(Term.of(search.query()).size()));
+    }
 
-/// Finds the entries at some indexes, until they have enough events for a page of a search.
-public void findCandidates(long[] indexes, EntryLocations found) {
-int next = 0;
-long events = 0;
-while (next < indexes.length && found.hasRoom() && events < SearchPlan.EXAMINED_MAX) {
-synchronized (lock) {
-if (indexes[next] >= tail.indexEnd()) { return; }
-if (tail.contains(indexes[next])) {
-events += tail.eventCount(indexes[next]);
-tail.addTo(found, indexes[next++]);
-continue;
-}
-}
-try (SortedRunSet runs = bucket.acquireRuns()) {
-SortedRunSet.Cursor cursor = runs.cursor(logId);
-while (next < indexes.length && found.hasRoom() && events < SearchPlan.EXAMINED_MAX && cursor.seek(indexes[next])) {
-events += cursor.eventCount();
-found.add(indexes[next++], cursor.location(), cursor.length(), null);
-}
-}
-}
-}
+    private SearchPlan plan(Search search, long first, long last, int max) {
+        String key = search.partitionKey();
+        long keyHash = hashes.text(key);
+        long seed = Hashes.termSeed(salt, keyHash);
+        long @Nullable [] head = null;
+        Map<Term, long[]> postings = new HashMap<>();
+        for (Query.Item item : search.query().items()) {
+            for (Term term : Term.of(new Query(List.of(item)))) {
+                if (postings.containsKey(term)) {
+                    continue;
+                }
+                Postings found = bucket.findTerm(term.hash(seed), logId, first, max);
+                if (!(term instanceof Term.Tagged)) {
+                    if (head == null) {
+                        long stream = hashes.stream(salt, keyHash, new StreamKey(key, key));
+                        head =
+                                bucket.findStreamHead(stream, logId, first)
+                                        .indexesBetween(first, last);
+                    }
+                    found.addIndexes(Arrays.copyOf(head, Math.min(head.length, max)));
+                } else if (found.count() == 0) {
+                    // The item cannot match, as in most conditions.
+                    break;
+                }
+                postings.put(term, found.indexesBetween(first, last));
+            }
+        }
+        return new SearchPlan(search.query(), postings, max);
+    }
 
-/// {@return false if the log has no trim}
-public boolean mayHaveTrims() { return mayHaveTrims; }
+    /// Finds the entries at some indexes, until they have enough events for a page of a search.
+    public void findCandidates(long[] indexes, EntryLocations found) {
+        int next = 0;
+        long events = 0;
+        while (next < indexes.length && found.hasRoom() && events < SearchPlan.EXAMINED_MAX) {
+            synchronized (lock) {
+                if (indexes[next] >= tail.indexEnd()) {
+                    return;
+                }
+                if (tail.contains(indexes[next])) {
+                    events += tail.eventCount(indexes[next]);
+                    tail.addTo(found, indexes[next++]);
+                    continue;
+                }
+            }
+            try (SortedRunSet runs = bucket.acquireRuns()) {
+                SortedRunSet.Cursor cursor = runs.cursor(logId);
+                while (next < indexes.length
+                        && found.hasRoom()
+                        && events < SearchPlan.EXAMINED_MAX
+                        && cursor.seek(indexes[next])) {
+                    events += cursor.eventCount();
+                    found.add(indexes[next++], cursor.location(), cursor.length(), null);
+                }
+            }
+        }
+    }
 
-/// {@return the first entry in a range that may be a trim; −1 if there is none}
-public long nextTrim(long firstIndex, long lastIndex) {
-long[] found = bucket.findTerm(Hashes.trims(salt), logId, firstIndex, 1).indexesBetween(firstIndex, lastIndex);
-return found.length == 0 ? -1 : found[0];
-}
+    /// {@return false if the log has no trim}
+    public boolean mayHaveTrims() {
+        return mayHaveTrims;
+    }
 
-// For BucketIndex and CachedEntries, with the lock held.
+    /// {@return the first entry in a range that may be a trim; −1 if there is none}
+    public long nextTrim(long firstIndex, long lastIndex) {
+        long[] found =
+                bucket.findTerm(Hashes.trims(salt), logId, firstIndex, 1)
+                        .indexesBetween(firstIndex, lastIndex);
+        return found.length == 0 ? -1 : found[0];
+    }
+
+    // For BucketIndex and CachedEntries, with the lock held.
 
     /// Removes an entry from memory if it can be read from disk.
     ///

@@ -43,19 +43,25 @@ public final class Postings {
     }
 
     /// {@return the log indexes within a range, in ascending order}
-long[] indexesBetween(long firstIndex, long lastIndex) {
-long[] found = new long[count];
-int kept = 0;
-for (int i = 0; i < count; i++) {
-if (indexes[i] >= firstIndex && indexes[i] <= lastIndex) { found[kept++] = indexes[i]; }
-}
-Arrays.sort(found, 0, kept);
-return Arrays.copyOf(found, kept);
-}
+    long[] indexesBetween(long firstIndex, long lastIndex) {
+        long[] found = new long[count];
+        int kept = 0;
+        for (int i = 0; i < count; i++) {
+            if (indexes[i] >= firstIndex && indexes[i] <= lastIndex) {
+                found[kept++] = indexes[i];
+            }
+        }
+        Arrays.sort(found, 0, kept);
+        return Arrays.copyOf(found, kept);
+    }
 
-void addIndexes(long[] more) { for (long index : more) { add(index, index); } }
+    void addIndexes(long[] more) {
+        for (long index : more) {
+            add(index, index);
+        }
+    }
 
-/// Removes postings from a position on, until `max` are left there. The last ones stay, and
+    /// Removes postings from a position on, until `max` are left there. The last ones stay, and
     /// postings of equal versions stay together.
     void keepLast(int from, int max) {
         int start = count - max;

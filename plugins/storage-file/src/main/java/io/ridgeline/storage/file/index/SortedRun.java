@@ -62,12 +62,13 @@ public final class SortedRun {
     }
 
     /// {@return whether only the file of terms is missing, as after a release without queries}
-public static boolean lacksOnlyTerms(Disk disk, String folder, int number) {
-List<String> missing = paths(folder, number).stream().filter(path -> !disk.exists(path)).toList();
-return missing.equals(List.of(path(folder, number, PostingKind.TERMS)));
-}
+    public static boolean lacksOnlyTerms(Disk disk, String folder, int number) {
+        List<String> missing =
+                paths(folder, number).stream().filter(path -> !disk.exists(path)).toList();
+        return missing.equals(List.of(path(folder, number, PostingKind.TERMS)));
+    }
 
-/// Opens a run. The caller holds it.
+    /// Opens a run. The caller holds it.
     ///
     /// @throws DamagedIndexException if the end of a file is damaged; other damage is found later
     /// @throws IOException if a file is missing
@@ -95,9 +96,13 @@ return missing.equals(List.of(path(folder, number, PostingKind.TERMS)));
         return number;
     }
 
-    /// {@return the number of its entries, plus that of its event ids or terms, whichever is higher}
+    /// {@return the number of its entries, plus that of its event ids or terms, whichever is
+    /// higher}
     long rowCount() {
-        return entries.rowCount() + Math.max(postings(PostingKind.IDS).rowCount(), postings(PostingKind.TERMS).rowCount());
+        return entries.rowCount()
+                + Math.max(
+                        postings(PostingKind.IDS).rowCount(),
+                        postings(PostingKind.TERMS).rowCount());
     }
 
     /// {@return the total size of its files}

@@ -112,33 +112,34 @@ final class SortedRunSet implements AutoCloseable {
     }
 
     /// Finds at least the first `max` entries with a term from an index on.
-void findTerm(long key, int logId, long firstIndex, int max, Postings found) {
-int left = max;
-for (SortedRun run : runs) {
-EntryTable.@Nullable Range range = run.entries.range(logId);
-if (left > 0 && range != null && range.lastIndex() >= firstIndex) {
-// Postings outside of the range belong to another log with the same hash.
-long first = Math.max(firstIndex, range.firstIndex());
-Postings inRun = new Postings();
-run.postings(PostingKind.TERMS).postingsAfter(key, first - 1, left, inRun);
-long[] indexes = inRun.indexesBetween(first, range.lastIndex());
-found.addIndexes(indexes);
-left -= indexes.length;
-}
-}
-}
+    void findTerm(long key, int logId, long firstIndex, int max, Postings found) {
+        int left = max;
+        for (SortedRun run : runs) {
+            EntryTable.@Nullable Range range = run.entries.range(logId);
+            if (left > 0 && range != null && range.lastIndex() >= firstIndex) {
+                // Postings outside of the range belong to another log with the same hash.
+                long first = Math.max(firstIndex, range.firstIndex());
+                Postings inRun = new Postings();
+                run.postings(PostingKind.TERMS).postingsAfter(key, first - 1, left, inRun);
+                long[] indexes = inRun.indexesBetween(first, range.lastIndex());
+                found.addIndexes(indexes);
+                left -= indexes.length;
+            }
+        }
+    }
 
-/// Finds the postings of a stream up to a version, at least those from an index on.
-void findStreamHead(long key, int logId, long firstIndex, long lastVersion, Postings found) {
-for (SortedRun run : runs) {
-EntryTable.@Nullable Range range = run.entries.range(logId);
-if (range != null && range.lastIndex() >= firstIndex) {
-run.postings(PostingKind.STREAMS).postingsUpTo(key, lastVersion, Integer.MAX_VALUE, found);
-}
-}
-}
+    /// Finds the postings of a stream up to a version, at least those from an index on.
+    void findStreamHead(long key, int logId, long firstIndex, long lastVersion, Postings found) {
+        for (SortedRun run : runs) {
+            EntryTable.@Nullable Range range = run.entries.range(logId);
+            if (range != null && range.lastIndex() >= firstIndex) {
+                run.postings(PostingKind.STREAMS)
+                        .postingsUpTo(key, lastVersion, Integer.MAX_VALUE, found);
+            }
+        }
+    }
 
-/// Reads the entries of one log by their index.
+    /// Reads the entries of one log by their index.
     final class Cursor {
         private final int logId;
         private EntryTable.@Nullable Block block;

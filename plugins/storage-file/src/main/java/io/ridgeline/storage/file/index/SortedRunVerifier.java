@@ -1,6 +1,5 @@
 package io.ridgeline.storage.file.index;
 
-import java.util.function.LongPredicate;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
@@ -8,17 +7,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Compares sorted runs with the entries that they index. Not thread-safe.
 ///
-/// Runs may contain event ids and streams of logs that do not exist any more, and tags of purged events, but nothing may be
-/// missing. Sums over all rows show quickly that both are equal; only if they differ, each event
-/// and stream is looked up.
+/// Runs may contain event ids and streams of logs that do not exist any more, and tags of purged
+/// events, but nothing may be missing. Sums over all rows show quickly that both are equal; only if
+/// they differ, each event and stream is looked up.
 public final class SortedRunVerifier {
     private final Hashes hashes;
     private final EntrySource source;
-    private final IntPredicate isDropped; private final LongPredicate isRepaired;
+    private final IntPredicate isDropped;
+    private final LongPredicate isRepaired;
     private final List<String> problems;
     private final Map<Integer, Long> lastIndexes = new HashMap<>();
 
@@ -43,9 +44,14 @@ public final class SortedRunVerifier {
     /// @param isDropped tests whether the log with an id was dropped, so that its entries may be
     ///   gone
     /// @param isRepaired tests whether an [EntryRef] was repaired after it was indexed
-/// @param problems the list to which problems are added
+    /// @param problems the list to which problems are added
     public SortedRunVerifier(
-            long hashSeed, EntrySource source, IntPredicate isDropped, LongPredicate isRepaired, List<String> problems) { this.isRepaired = isRepaired;
+            long hashSeed,
+            EntrySource source,
+            IntPredicate isDropped,
+            LongPredicate isRepaired,
+            List<String> problems) {
+        this.isRepaired = isRepaired;
         this.isDropped = isDropped;
         this.hashes = new Hashes(hashSeed);
         this.source = source;
@@ -89,7 +95,7 @@ public final class SortedRunVerifier {
                     "run %d begins at index %d of log %d, but the run before it ends at %d"
                             .formatted(run.number(), range.firstIndex(), range.logId(), previous));
         }
-        
+
         long index = range.firstIndex();
         while (index <= range.lastIndex()) {
             EntryTable.Block block = run.entries.block(range.logId(), index);
@@ -148,17 +154,21 @@ public final class SortedRunVerifier {
     }
 
     private void forEachKey(Entry entry, int logId, PartitionIndex.KeyVisitor visitor) {
-long salt = hashes.logSalt(logId);
-PartitionIndex.forEachKey(entry.transaction(), hashes, salt, visitor);
-// A repair may bring back tags that were purged before the entry was indexed.
-if (!isRepaired.test(EntryRef.of(logId, entry.index()))) {
-for (long term : PartitionIndex.terms(entry, hashes, salt)) { visitor.visit(PostingKind.TERMS, term, entry.index()); }
-}
-}
+        long salt = hashes.logSalt(logId);
+        PartitionIndex.forEachKey(entry.transaction(), hashes, salt, visitor);
+        // A repair may bring back tags that were purged before the entry was indexed.
+        if (!isRepaired.test(EntryRef.of(logId, entry.index()))) {
+            for (long term : PartitionIndex.terms(entry, hashes, salt)) {
+                visitor.visit(PostingKind.TERMS, term, entry.index());
+            }
+        }
+    }
 
-private void addPostings(Entry entry, int logId, Checksum expected) {
+    private void addPostings(Entry entry, int logId, Checksum expected) {
         long index = entry.index();
-        forEachKey(entry, logId,
+        forEachKey(
+                entry,
+                logId,
                 (kind, key, version) ->
                         expected.add(
                                 kind,
@@ -214,7 +224,9 @@ private void addPostings(Entry entry, int logId, Checksum expected) {
     }
 
     private void lookUp(SortedRun run, int logId, Entry entry) {
-        forEachKey(entry, logId,
+        forEachKey(
+                entry,
+                logId,
                 (kind, key, version) -> {
                     Postings found = new Postings();
                     PostingTable table = run.postings(kind);

@@ -1,21 +1,19 @@
 package io.ridgeline.storage.file.segment;
 
-import java.util.function.BiFunction;
-import io.ridgeline.spi.storage.EntryKind;
-import java.util.HashMap;
-import java.util.Map;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.storage.file.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Copies a full segment piece by piece, with padding instead of the entries of dropped logs, and after entries that a purge has shortened. All
-/// other records keep their offsets. A damaged batch is copied as it is, so that it never gets a
-/// valid checksum. Not thread-safe.
+/// Copies a full segment piece by piece, with padding instead of the entries of dropped logs, and
+/// after entries that a purge has shortened. All other records keep their offsets. A damaged batch
+/// is copied as it is, so that it never gets a valid checksum. Not thread-safe.
 public final class EntryEraser {
     private static final int PIECE_BYTES = 1 << 20;
 
@@ -24,8 +22,8 @@ public final class EntryEraser {
 
     private final BiFunction<Integer, ByteBuffer, ByteBuffer> purge;
 
-/// The log to which the entries of each partition belong at the current offset.
-private final Map<PartitionId, Integer> logIds = new HashMap<>();
+    /// The log to which the entries of each partition belong at the current offset.
+    private final Map<PartitionId, Integer> logIds = new HashMap<>();
 
     private long offset;
 
@@ -36,12 +34,21 @@ private final Map<PartitionId, Integer> logIds = new HashMap<>();
     private int oldChecksum;
     private int newChecksum;
 
-    private long erasedBytes; private long purgedBytes;
+    private long erasedBytes;
+    private long purgedBytes;
     private boolean hasLostHeader;
 
     /// @param isDropped tests the id of a log
-/// @param purge takes the id of a log and an encoded transaction entry, and returns the entry to keep
-    public EntryEraser(long number, long salt, DiskFile file, IntPredicate isDropped, BiFunction<Integer, ByteBuffer, ByteBuffer> purge) throws IOException { this.purge = purge;
+    /// @param purge takes the id of a log and an encoded transaction entry, and returns the entry
+    ///   to keep
+    public EntryEraser(
+            long number,
+            long salt,
+            DiskFile file,
+            IntPredicate isDropped,
+            BiFunction<Integer, ByteBuffer, ByteBuffer> purge)
+            throws IOException {
+        this.purge = purge;
         this.reader = new SegmentReader(number, salt, file);
         this.isDropped = isDropped;
         @Nullable SegmentHeader header = reader.header();
@@ -54,7 +61,9 @@ private final Map<PartitionId, Integer> logIds = new HashMap<>();
     }
 
     /// {@return the space that purges have freed so far}
-public long purgedBytes() { return purgedBytes; }
+    public long purgedBytes() {
+        return purgedBytes;
+    }
 
     /// {@return the size of the entries that were erased so far}
     public long erasedBytes() {
@@ -130,11 +139,17 @@ public long purgedBytes() { return purgedBytes; }
             if (kind == Records.FORMAT) {
                 logIds.put(partition, Records.format(body, at).logId());
             }
-            @Nullable Integer logId = logIds.get(partition); if (kind < Records.CONTROL && logId != null && isDropped.test(logId)) {
+            @Nullable Integer logId = logIds.get(partition);
+            if (kind < Records.CONTROL && logId != null && isDropped.test(logId)) {
                 erasedBytes += length;
             } else if (kind != Records.PADDING) {
                 pad(body, keptEnd, at);
-                boolean mayPurge = kind == EntryKind.TRANSACTION.code(); keptEnd = at + (mayPurge && logId != null ? purgeInPlace(logId, body.slice(at, length)) : length);
+                boolean mayPurge = kind == EntryKind.TRANSACTION.code();
+                keptEnd =
+                        at
+                                + (mayPurge && logId != null
+                                        ? purgeInPlace(logId, body.slice(at, length))
+                                        : length);
             }
             at += length;
         }
@@ -142,18 +157,20 @@ public long purgedBytes() { return purgedBytes; }
     }
 
     /// Purges an entry if that leaves room for a record of padding.
-///
-/// @return its new length
-private int purgeInPlace(int logId, ByteBuffer entry) {
-ByteBuffer purged = purge.apply(logId, entry);
-int freed = entry.limit() - purged.limit() - Records.HEADER_BYTES;
-if (freed < 0) { return entry.limit(); }
-purgedBytes += freed;
-entry.put(0, purged, 0, purged.limit());
-return purged.limit();
-}
+    ///
+    /// @return its new length
+    private int purgeInPlace(int logId, ByteBuffer entry) {
+        ByteBuffer purged = purge.apply(logId, entry);
+        int freed = entry.limit() - purged.limit() - Records.HEADER_BYTES;
+        if (freed < 0) {
+            return entry.limit();
+        }
+        purgedBytes += freed;
+        entry.put(0, purged, 0, purged.limit());
+        return purged.limit();
+    }
 
-private static void pad(ByteBuffer body, int start, int end) {
+    private static void pad(ByteBuffer body, int start, int end) {
         if (start < end) {
             body.put(start, Records.padding(end - start), 0, end - start);
         }
