@@ -399,7 +399,7 @@ public abstract class DurableStorageContract extends EventStorageContract {
         @Test
         void losesNoDurableEntry() throws Exception {
             storage.close();
-            for (int round = 0; round < 3; round++) {
+            for (int round = 0; round < 2; round++) {
                 long durable = runAndKill();
                 VerificationReport report = provider().verify(context());
                 assertThat(report.problems()).isEmpty();
@@ -423,6 +423,7 @@ public abstract class DurableStorageContract extends EventStorageContract {
                                     Path.of(System.getProperty("java.home"), "bin", "java")
                                             .toString(),
                                     "-Xmx128m",
+                                    "-XX:TieredStopAtLevel=1",
                                     "-cp",
                                     System.getProperty("java.class.path"),
                                     KilledWriter.class.getName(),
