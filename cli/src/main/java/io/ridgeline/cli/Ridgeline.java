@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
             StatusCommand.class,
             HealthCommand.class,
             SubscribersCommand.class,
-            AuditCommand.class,
+            TransactionCommand.class, AuditCommand.class,
             DiagnosticsCommand.class,
             LayoutCommand.class,
             NodeCommand.class,

@@ -1,5 +1,6 @@
 package io.ridgeline.client;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.ridgeline.api.v1.AppendCondition;
@@ -32,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// It is safe to send the same object again: the event ids stay the same, so it takes effect once.
 /// Not thread-safe while it is being built.
 public final class Append {
-    private final RidgelineClient client;
+    static final Failure INTERRUPTED = Failure.of(ErrorCode.INDETERMINATE, Outcome.UNKNOWN, "interrupted while waiting for the answer");
+
+private final RidgelineClient client;
     private final List<EventData> events = new ArrayList<>(1);
     private final List<byte[]> streamOfEvent = new ArrayList<>(1);
     private final Map<String, Expect> conditions = new LinkedHashMap<>(2);
@@ -166,12 +169,7 @@ public final class Append {
         } catch (FailureException e) {
             throw RidgelineException.of(e.failure());
         }
-        return RidgelineException.await(
-                sent,
-                Failure.of(
-                        ErrorCode.INDETERMINATE,
-                        Outcome.UNKNOWN,
-                        "interrupted while waiting for the answer"));
+        return RidgelineException.await(sent, INTERRUPTED);
     }
 
     /// Sends the transaction without blocking. If too many appends are in flight, it fails at once
@@ -259,7 +257,14 @@ public final class Append {
         return new EncodedAppend(bytes, bytes.length - body);
     }
 
-    private AppendRequest withoutEvents(Duration limit) {
+    /// {@return the transaction as a part of one over several keys, which may have only conditions}
+AppendRequest toPart() {
+if (events.isEmpty()) { return withoutEvents(client.timeout()).toBuilder().setPartitionKey(partitionKey()).build(); }
+try { return AppendStreamRequest.parseFrom(encode(client.timeout()).bytes()).getAppends(0); }
+catch (InvalidProtocolBufferException e) { throw new IllegalStateException("an append is not encoded correctly", e); }
+}
+
+private AppendRequest withoutEvents(Duration limit) {
         int timeoutMillis = (int) Math.min(Integer.MAX_VALUE, Math.max(1, limit.toMillis()));
         AppendRequest.Builder request =
                 AppendRequest.newBuilder()

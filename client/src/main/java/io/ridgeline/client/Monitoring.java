@@ -1,5 +1,8 @@
 package io.ridgeline.client;
 
+import io.ridgeline.api.v1.ListLocksRequest;
+import io.ridgeline.api.v1.ListLocksResponse;
+import io.ridgeline.api.v1.LockedKey;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.AuditRecord;
 import io.ridgeline.api.v1.GetDiagnosticsRequest;
@@ -53,7 +56,10 @@ public final class Monitoring {
                         TIMEOUT));
     }
 
-    /// {@return the subscriptions that each node serves}
+    /// {@return the keys that open transactions have locked, by the node that coordinates them}
+public Answers<List<LockedKey>> locks() { return askAll(address -> calls.askOnce(AdminGrpc.getListLocksMethod(), ListLocksRequest.getDefaultInstance(), address, TIMEOUT).thenApply(ListLocksResponse::getLocksList)); }
+
+/// {@return the subscriptions that each node serves}
     public Answers<List<Subscriber>> subscribers() {
         return askAll(address -> subscribers(address, 0, new ArrayList<>()));
     }

@@ -66,7 +66,7 @@ public abstract sealed class RidgelineException extends RuntimeException
                     UNKNOWN_METHOD,
                     COMMAND_REFUSED,
                     WOULD_LOSE_REDUNDANCY,
-                    UPGRADE_REQUIRED,
+                    UPGRADE_REQUIRED, LOCKED,
                     UNAVAILABLE,
                     CANCELLED ->
                     failure.outcome() == Outcome.UNKNOWN

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.load;
 
+import io.ridgeline.client.TransactionTag;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ridgeline.cli.Uuids;
 import io.ridgeline.cli.json.JsonText;
@@ -138,7 +139,8 @@ public final class EventParser extends JsonSource {
         if (found.stream().distinct().count() < found.size()) {
             throw wrong("a tag appears twice, with the same key and value");
         }
-        tags = found;
+        // The parts of an exported transaction are imported one by one.
+found.removeIf(tag -> tag.key().equals(TransactionTag.KEY)); tags = found;
     }
 
     private byte[] content(String name) {

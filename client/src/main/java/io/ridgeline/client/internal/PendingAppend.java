@@ -1,5 +1,6 @@
 package io.ridgeline.client.internal;
 
+import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.AppendResult;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,10 @@ public abstract class PendingAppend extends CompletableFuture<AppendResult> {
         this.deadlineNanos = deadlineNanos;
     }
 
-    final int sizeBytes() {
+    /// {@return whether it may have to wait again, which would hold up the answers of a shared call}
+final boolean hasMetLock() { return lastFailure != null && lastFailure.code() == ErrorCode.LOCKED; }
+
+final int sizeBytes() {
         return encoded.bytes().length;
     }
 

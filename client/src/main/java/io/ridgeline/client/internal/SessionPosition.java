@@ -74,7 +74,7 @@ public final class SessionPosition {
     }
 
     /// Notes the event that a query condition has met, so that the next read includes it.
-    void noteConflict(Failure failure) {
+    public void noteConflict(Failure failure) {
         Integer partition = failure.code() == ErrorCode.QUERY_CONFLICT ? failure.partition() : null;
         if (partition != null) {
             note(partition, (int) failure.number("history", 0), failure.number("sequence", -1));

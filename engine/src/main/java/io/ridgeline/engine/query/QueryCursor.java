@@ -29,7 +29,10 @@ public final class QueryCursor {
         return position;
     }
 
-    /// {@return the work so far, as a number of events}
+    /// {@return the key that is searched}
+public String partitionKey() { return search.partitionKey(); }
+
+/// {@return the work so far, as a number of events}
     public long examined() {
         return examined;
     }

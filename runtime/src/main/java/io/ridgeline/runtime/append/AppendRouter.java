@@ -1,5 +1,8 @@
 package io.ridgeline.runtime.append;
 
+import java.util.Objects;
+import io.ridgeline.spi.PartitionId;
+import io.grpc.stub.StreamObserver;
 import io.grpc.ServerCall;
 import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.ExecuteTransaction;
@@ -41,7 +44,7 @@ public final class AppendRouter {
     private final Function<NodeId, String> addresses;
     private final RemoteNodes remoteNodes;
     private final UnreadResponses unreadResponses;
-    private final AdmissionControl admission;
+    private final AdmissionControl admission; private final DriverThread driver;
     private final int callAppendsMax;
     private final long callBytesMax;
     private volatile boolean stopping;
@@ -68,7 +71,7 @@ public final class AppendRouter {
         this.remoteNodes = remoteNodes;
         this.unreadResponses = unreadResponses;
         this.admission = new AdmissionControl(memory);
-        this.callAppendsMax = callAppendsMax;
+        this.driver = new DriverThread(partitions); this.callAppendsMax = callAppendsMax;
         this.callBytesMax = callBytesMax;
     }
 
@@ -84,7 +87,28 @@ public final class AppendRouter {
         return new AppendStreamCall(call, this, callDeadlineNanos).start();
     }
 
-    /// {@return the number of appends that wait for a shard or for their confirmation}
+    /// Answers an `AppendAcross` call.
+public void appendAcross(byte[] message, long callDeadlineNanos, StreamObserver<EncodedMessage> response) { new AppendAcrossCall(this, admission, driver, response).start(message, callDeadlineNanos); }
+
+/// Adds a partition, so that its overdue locks are resolved. Called before its shard starts.
+public void addPartition(Partition partition) { partition.setLockResolver(driver::resolve); }
+
+/// {@return why a valid append cannot be submitted; null if it can}
+@Nullable Refusal check(ParsedAppend append, Transaction transaction, CallAccess access) {
+Refusal forbidden = access.check(transaction, append.conditions());
+if (forbidden != null) { return forbidden; }
+if (stopping) { return Refusal.stopping(); }
+PartitionTable table = partitions.get();
+if (table == null) { return Refusal.starting(); }
+UUID cluster = append.positionCluster();
+if (cluster != null && !cluster.equals(table.clusterId())) { return AppendRefusals.of(new AppendResult.PositionInvalid(table.ofKey(transaction.partitionKey()).id()), addresses); }
+return null;
+}
+
+/// {@return the partitions, once an append has passed [#check]}
+PartitionTable table() { return Objects.requireNonNull(partitions.get()); }
+
+/// {@return the number of appends that wait for a shard or for their confirmation}
     public int pendingAppends() {
         return admission.appends();
     }
@@ -156,7 +180,7 @@ public final class AppendRouter {
     }
 
     private final class Routing {
-        private final @Nullable PartitionTable table = partitions.get();
+        
         private final long nowNanos = System.nanoTime();
         private final SortedMap<Integer, AppendBatch> batches = new TreeMap<>();
         private final CallAccess access;
@@ -175,26 +199,8 @@ public final class AppendRouter {
             if (refusal != null || transaction == null) {
                 return new PendingAppend(append.bytes(), nonNull(refusal));
             }
-            Refusal forbidden = access.check(transaction, append.conditions());
-            if (forbidden != null) {
-                return new PendingAppend(append.bytes(), forbidden);
-            }
-            if (stopping) {
-                return new PendingAppend(append.bytes(), Refusal.stopping());
-            }
-            if (table == null) {
-                return new PendingAppend(append.bytes(), Refusal.starting());
-            }
-            Partition partition = table.ofKey(transaction.partitionKey());
-            UUID cluster = append.positionCluster();
-            if (cluster != null && !cluster.equals(table.clusterId())) {
-                return new PendingAppend(
-                        append.bytes(),
-                        AppendRefusals.of(
-                                new AppendResult.PositionInvalid(partition.id()), addresses));
-            }
-            if (!admission.tryAcquire(append.bytes())) {
-                return new PendingAppend(append.bytes(), overloaded(partition));
+            Refusal obstacle = check(append, transaction, access); if (obstacle != null) { return new PendingAppend(append.bytes(), obstacle); } Partition partition = table().ofKey(transaction.partitionKey()); if (!admission.tryAcquire(append.bytes())) {
+                return new PendingAppend(append.bytes(), overloaded(partition.id()));
             }
             long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(append.timeoutMillis());
             long deadline = earlier(nowNanos + timeoutNanos, deadlineNanos);
@@ -277,10 +283,10 @@ public final class AppendRouter {
         return refusal;
     }
 
-    private static Refusal overloaded(Partition partition) {
+    static Refusal overloaded(PartitionId partition) {
         return AppendRefusals.overloaded(
                 "memory for appends",
                 RETRY_AFTER_MILLIS,
-                Map.of("partition", partition.id().toString()));
+                Map.of("partition", partition.toString()));
     }
 }

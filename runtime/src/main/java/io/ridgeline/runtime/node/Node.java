@@ -102,7 +102,9 @@ public final class Node {
         return now == null ? null : now.partitions();
     }
 
-    private String clientAddress(NodeId node) {
+    private void addPartition(Partition partition) { reads.addPartition(partition); appends.addPartition(partition); }
+
+private String clientAddress(NodeId node) {
         RunningNode now = running;
         return now == null ? "" : now.clientAddress(node);
     }
@@ -278,7 +280,7 @@ public final class Node {
     private void start(EventStorage storage, Runnable onWaitingForFounders) {
         long startNanos = System.nanoTime();
         RunningNode started =
-                new NodeStartup(configuration, listener, reads::addPartition, storage, memory)
+                new NodeStartup(configuration, listener, this::addPartition, storage, memory)
                         .start(onWaitingForFounders);
         startedNanos = System.nanoTime();
         Consumer<RuntimeException> action;

@@ -87,7 +87,10 @@ final class PartitionCursor {
                 .build();
     }
 
-    boolean isAfterGap() {
+    /// {@return the key that the cursor reads; empty for the whole partition}
+String partitionKey() { if (query != null) { return query.partitionKey(); } return stream == null ? "" : stream.partitionKey(); }
+
+boolean isAfterGap() {
         return afterGap;
     }
 

@@ -97,7 +97,7 @@ public final class ReadIndexes {
         if (level instanceof Level.Session session && !stopping) {
             requestSession(partition, session, deadlineNanos, reply);
         } else if (level instanceof Level.Linearizable && !stopping) {
-            new LinearizableRequest(partition, deadlineNanos).run(reply);
+            new LinearizableRequest(partition, level, deadlineNanos).run(reply);
         } else {
             ask(partition, level, deadlineNanos, result -> reply.accept(readIndex(result)));
         }
@@ -155,12 +155,12 @@ public final class ReadIndexes {
     /// one is worthwhile.
     private final class LinearizableRequest {
         private final Partition partition;
-        private final long deadlineNanos;
+        private final Level level; private final long deadlineNanos;
 
         /// The reason why the last attempt failed.
         private volatile ReadIndexResult lastFailure;
 
-        LinearizableRequest(Partition partition, long deadlineNanos) {
+        LinearizableRequest(Partition partition, Level level, long deadlineNanos) { this.level = level;
             this.partition = partition;
             this.deadlineNanos = deadlineNanos;
             PartitionView state = partition.published();
@@ -177,9 +177,7 @@ public final class ReadIndexes {
             // The common case needs no retries, so it does without their cost.
             ask(
                     partition,
-                    new Level.Linearizable(),
-                    deadlineNanos,
-                    result -> {
+                    level, deadlineNanos, result -> {
                         if (result instanceof ReadIndexResult.NotCoordinator) {
                             lastFailure = result;
                             repeat(reply);
@@ -235,7 +233,7 @@ public final class ReadIndexes {
 
         private CompletionStage<ReadIndexResult> askEngine() {
             CompletableFuture<ReadIndexResult> answer = new CompletableFuture<>();
-            ask(partition, new Level.Linearizable(), deadlineNanos, answer::complete);
+            ask(partition, level, deadlineNanos, answer::complete);
             return answer;
         }
 

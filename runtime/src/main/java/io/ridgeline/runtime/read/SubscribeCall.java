@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.read;
 
+import io.ridgeline.runtime.wire.Uuids;
 import com.google.protobuf.ByteString;
 import io.grpc.ServerCall;
 import io.ridgeline.api.v1.ErrorCode;
@@ -168,7 +169,7 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
                         new ReadIndex.UpTo(now.watermark().index(), now.lastSequence()));
             } catch (RefusedException _) {
                 exists = false;
-                readIndexes.requireLatest(partition, -1, reads.subscribeDeadlineNanos());
+                readIndexes.requireLatest(partition, null, -1, reads.subscribeDeadlineNanos());
             }
         }
         return exists;
@@ -245,15 +246,13 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
     }
 
     private static Position position(SubscriptionPlan current) {
-        UUID id = current.clusterId();
-        ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES);
-        bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).flip();
+        
         return Position.newBuilder()
                 .addAllPartitions(
                         current.partitions().stream()
                                 .map(SubscribedPartition::reportPosition)
                                 .toList())
-                .setClusterId(ByteString.copyFrom(bytes))
+                .setClusterId(Uuids.encode(current.clusterId()))
                 .build();
     }
 

@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.service;
 
+import io.ridgeline.api.v1.ListLocksRequest;
+import io.ridgeline.api.v1.ListLocksResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
@@ -141,7 +143,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         queries.answer(observer, () -> monitoring.subscribers(request, CallAccess.current()));
     }
 
-    @Override
+    @Override public void listLocks(ListLocksRequest request, StreamObserver<ListLocksResponse> observer) { queries.answer(observer, () -> MonitoringCalls.locks(running(), CallAccess.current())); }
+
+@Override
     public void listAuditRecords(
             ListAuditRecordsRequest request, StreamObserver<ListAuditRecordsResponse> observer) {
         queries.answer(

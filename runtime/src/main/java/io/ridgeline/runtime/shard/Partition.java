@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.shard;
 
+import java.util.function.Consumer;
+import io.ridgeline.engine.KeyLock;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.QuorumInUse;
 import io.ridgeline.engine.Role;
@@ -31,7 +33,7 @@ public final class Partition {
     /// The coordinator, if only other nodes have replicas and the cluster has a layout.
     private volatile @Nullable NodeId remoteCoordinator;
 
-    private Listener listener = partition -> {};
+    private Listener listener = partition -> {}; private Consumer<KeyLock> lockResolver = lock -> {};
 
     /// The node to which the engine forwarded the last request, if only other nodes have replicas.
     private volatile @Nullable NodeId lastForwardedTo;
@@ -124,7 +126,12 @@ public final class Partition {
         listener = only;
     }
 
-    void onForwarded(NodeId to) {
+    /// Sets the receiver of overdue locks, which must only schedule work. Called before the shard starts.
+public void setLockResolver(Consumer<KeyLock> resolver) { lockResolver = resolver; }
+
+void onLockOverdue(KeyLock lock) { lockResolver.accept(lock); }
+
+void onForwarded(NodeId to) {
         lastForwardedTo = to;
     }
 

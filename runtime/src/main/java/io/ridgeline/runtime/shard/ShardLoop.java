@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.shard;
 
+import io.ridgeline.engine.KeyLock;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionView;
@@ -263,7 +264,10 @@ public final class ShardLoop implements Ports {
         return status;
     }
 
-    /// {@return the number of the bucket}
+    /// {@return the locked keys of the partitions that are coordinated here} Completes like [#status].
+public CompletableFuture<List<KeyLock>> locks() { CompletableFuture<List<KeyLock>> locks = new CompletableFuture<>(); submit((running, _) -> locks.complete(running.locks())); return locks; }
+
+/// {@return the number of the bucket}
     public int bucketNumber() {
         return bucketNumber;
     }
@@ -521,7 +525,7 @@ public final class ShardLoop implements Ports {
             if (partition != null && !partition.isLocal()) {
                 partition.onForwarded(forwarded.to());
             }
-        } else if (event instanceof EngineEvent.ReplicaRemoved removed) {
+        } else if (event instanceof EngineEvent.LockOverdue overdue) { Partition partition = partitions.get(overdue.partition()); if (partition != null) { partition.onLockOverdue(overdue.lock()); } } else if (event instanceof EngineEvent.ReplicaRemoved removed) {
             Partition partition = partitions.get(removed.partition());
             if (partition != null) {
                 partition.onRemoved();

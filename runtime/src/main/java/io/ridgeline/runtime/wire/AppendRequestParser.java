@@ -8,6 +8,10 @@ import static io.ridgeline.api.v1.AppendRequest.TRACEPARENT_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TRIM_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendStreamRequest.APPENDS_FIELD_NUMBER;
 
+import io.ridgeline.api.v1.AppendAcrossRequest;
+import io.ridgeline.engine.transaction.MultiKeyTransaction;
+import io.ridgeline.engine.TransactionStep;
+import java.util.UUID;
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -30,6 +34,9 @@ public final class AppendRequestParser {
     private final NewEventParser events;
     private final NameParser names;
     private final long nowMicros;
+
+/// Whether the requests are the parts of a transaction over several keys.
+private boolean areParts;
 
     private AppendRequestParser(byte[] message, AppendLimits limits, long nowMicros) {
         this.limits = limits;
@@ -81,7 +88,34 @@ public final class AppendRequestParser {
         return new AppendRequestParser(message, limits, nowMicros).parseAppend();
     }
 
-    private ParsedAppend parseAppend() {
+    /// The content of an `AppendAcrossRequest`.
+///
+/// @param parts all of them are valid
+public record ParsedParts(List<ParsedAppend> parts, long timeoutMillis) {}
+
+/// Parses an `AppendAcrossRequest`.
+///
+/// @throws MalformedProtoException if the bytes are not such a message
+/// @throws RefusedException if a part is invalid
+public static ParsedParts parseParts(byte[] message, AppendLimits limits, long nowMicros) {
+AppendRequestParser parser = new AppendRequestParser(message, limits, nowMicros);
+parser.areParts = true;
+parser.requireSize("parts", message.length);
+ProtoReader in = parser.in;
+List<ParsedAppend> parts = new ArrayList<>();
+long timeoutMillis = 0;
+for (int field = in.field(); field != 0; field = in.field()) {
+switch (field) {
+case AppendAcrossRequest.PARTS_FIELD_NUMBER -> {
+if (parts.size() == MultiKeyTransaction.PARTS_MAX) { throw new RefusedException(Refusal.tooLarge("parts", "fixed", "count", parts.size() + 1L, parts.size())); }
+int outer = in.enter(); parts.add(parser.parseFields(in.remaining())); in.leave(outer); }
+case AppendAcrossRequest.TIMEOUT_MILLIS_FIELD_NUMBER -> timeoutMillis = in.number();
+default -> in.skip();
+} }
+return new ParsedParts(parts, parser.timeoutMillis(timeoutMillis));
+}
+
+private ParsedAppend parseAppend() {
         int bytes = in.remaining();
         try {
             return parseFields(bytes);
@@ -126,8 +160,8 @@ public final class AppendRequestParser {
                 default -> in.skip();
             }
         }
-        if (trim != null && !read.isEmpty()) {
-            throw invalid("trim", "cannot be combined with events");
+        if (trim != null && (areParts || !read.isEmpty())) {
+            throw invalid("trim", "cannot be combined with events, or with other partition keys");
         }
         Transaction transaction =
                 trim == null
@@ -143,7 +177,7 @@ public final class AppendRequestParser {
                 : StandardCharsets.US_ASCII.decode(text).toString();
     }
 
-    private static Transaction transaction(String givenKey, List<NewEvent> read) {
+    private Transaction transaction(String givenKey, List<NewEvent> read) { if (read.isEmpty() && areParts && !givenKey.isEmpty()) { return TransactionStep.withoutEvents(givenKey, UUID.randomUUID()); }
         if (read.isEmpty()) {
             throw invalid("events", "is empty");
         }
@@ -168,37 +202,32 @@ public final class AppendRequestParser {
             long timeoutMillis,
             String traceparent,
             int bytes) {
-        if (timeoutMillis < 0 || timeoutMillis > limits.timeoutMillisMax()) {
-            throw invalid(
-                    "timeout_millis",
-                    Long.toUnsignedString(timeoutMillis)
-                            + " is above ridgeline.timings.write-timeout-max, "
-                            + limits.timeoutMillisMax());
-        }
+        
         String key = transaction.partitionKey();
         // Conditions are forwarded to the coordinator together with the transaction.
         long totalBytes =
                 transaction.lengthBytes() + (conditions == null ? 0 : conditions.bytes(key));
-        if (totalBytes > limits.transactionBytesMax()) {
-            throw new RefusedException(
-                    Refusal.tooLarge(
-                            "events",
-                            "ridgeline.limits.transaction-bytes",
-                            "bytes",
-                            totalBytes,
-                            limits.transactionBytesMax()));
-        }
+        requireSize("events", totalBytes);
         return new ParsedAppend(
                 transaction,
                 conditions == null ? List.of() : conditions.conditions(key),
                 conditions == null ? null : conditions.cluster(),
-                timeoutMillis == 0 ? limits.timeoutMillis() : timeoutMillis,
+                timeoutMillis(timeoutMillis),
                 Math.max(bytes, transaction.lengthBytes()),
                 traceparent,
                 null);
     }
 
-    private static RefusedException invalid(String field, String problem) {
+    private long timeoutMillis(long given) {
+if (given < 0 || given > limits.timeoutMillisMax()) { throw invalid("timeout_millis", Long.toUnsignedString(given) + " is above ridgeline.timings.write-timeout-max, " + limits.timeoutMillisMax()); }
+return given == 0 ? limits.timeoutMillis() : given;
+}
+
+private void requireSize(String field, long bytes) {
+if (bytes > limits.transactionBytesMax()) { throw new RefusedException(Refusal.tooLarge(field, "ridgeline.limits.transaction-bytes", "bytes", bytes, limits.transactionBytesMax())); }
+}
+
+private static RefusedException invalid(String field, String problem) {
         return new RefusedException(Refusal.invalid(field, problem));
     }
 }

@@ -1,11 +1,12 @@
 package io.ridgeline.runtime.wire;
 
+import com.google.protobuf.ByteString;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 
-/// Parses the UUIDs in requests.
+/// Converts the UUIDs in messages.
 public final class Uuids {
     private Uuids() {}
 
@@ -19,4 +20,7 @@ public final class Uuids {
         }
         return new UUID(bytes.getLong(), bytes.getLong());
     }
+
+/// {@return the 16 bytes of a UUID}
+public static ByteString encode(UUID id) { return ByteString.copyFrom(ByteBuffer.allocate(2 * Long.BYTES).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).flip()); }
 }
