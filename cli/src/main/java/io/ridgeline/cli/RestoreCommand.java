@@ -62,12 +62,14 @@ final class RestoreCommand extends BackupSubcommand {
     @Override
     void run(BackupFolder folder) {
         RestorePlan plan = plan(new BackupChain(folder));
-        IncompleteTransactions incomplete = null; try (RidgelineClient client = server.connectPatiently(terminal())) {
+        IncompleteTransactions incomplete = null;
+        try (RidgelineClient client = server.connectPatiently(terminal())) {
             Restorer restorer = new Restorer(client, folder, plan);
             if (dryRun) {
                 restorer.check();
             } else {
-                restorer.restore(this::count); incomplete = IncompleteTransactions.find(client);
+                restorer.restore(this::count);
+                incomplete = IncompleteTransactions.find(client);
             }
         }
         if (common.json) {
@@ -77,7 +79,10 @@ final class RestoreCommand extends BackupSubcommand {
             fields.put("events", plan.events());
             fields.put("copiedEvents", counted());
             fields.put("position", plan.position());
-            if (incomplete != null) { fields.put("incompleteTransactions", incomplete.toJson()); } printJson(fields);
+            if (incomplete != null) {
+                fields.put("incompleteTransactions", incomplete.toJson());
+            }
+            printJson(fields);
         } else {
             terminal()
                     .line(
@@ -87,7 +92,10 @@ final class RestoreCommand extends BackupSubcommand {
                                             plan.events(),
                                             plan.backup().events(),
                                             plan.backup().number()));
-            terminal().line("checkpoints remain valid up to " + plan.position()); if (incomplete != null) { incomplete.print(terminal()); }
+            terminal().line("checkpoints remain valid up to " + plan.position());
+            if (incomplete != null) {
+                incomplete.print(terminal());
+            }
         }
     }
 

@@ -1,30 +1,68 @@
 package io.ridgeline.cli;
 
-import picocli.CommandLine.Command;
-import java.util.Comparator;
-import io.ridgeline.cli.json.JsonLines;
-import java.util.List;
 import io.ridgeline.api.v1.LockedKey;
-import picocli.CommandLine.Mixin;
+import io.ridgeline.cli.json.JsonLines;
 import io.ridgeline.client.RidgelineClient;
-@Command(name = "transaction", description = "Inspect transactions over several partition keys.", synopsisSubcommandLabel = "COMMAND", subcommands = {TransactionCommand.ListOpen.class, TransactionCommand.Check.class})
+import java.util.Comparator;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+        name = "transaction",
+        description = "Inspect transactions over several partition keys.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {TransactionCommand.ListOpen.class, TransactionCommand.Check.class})
 final class TransactionCommand {
-@Mixin CommonOptions common = new CommonOptions();
+    @Mixin CommonOptions common = new CommonOptions();
 
-@Command(name = "list", description = "Print the open transactions and the keys that they lock.", footer = {"", "A lock ends by itself once its deciding partition has a quorum."})
-static final class ListOpen extends MonitoringCommand {
-@Override void run(RidgelineClient client) {
-List<LockedKey> locks = answered(client.monitoring().locks()).values().stream().flatMap(List::stream).sorted(Comparator.comparing(LockedKey::getTransaction)).toList();
-Table table = new Table("transaction", "locked key", "partition", "deciding partition", "age");
-for (LockedKey lock : locks) { table.row(lock.getTransaction(), lock.getPartitionKey(), Integer.toString(lock.getPartition()), Integer.toString(lock.getDecidingPartition()), Units.duration(lock.getAgeSeconds())); }
-print(locks, table, "no transaction is open");
-} }
+    @Command(
+            name = "list",
+            description = "Print the open transactions and the keys that they lock.",
+            footer = {"", "A lock ends by itself once its deciding partition has a quorum."})
+    static final class ListOpen extends MonitoringCommand {
+        @Override
+        void run(RidgelineClient client) {
+            List<LockedKey> locks =
+                    answered(client.monitoring().locks()).values().stream()
+                            .flatMap(List::stream)
+                            .sorted(Comparator.comparing(LockedKey::getTransaction))
+                            .toList();
+            Table table =
+                    new Table(
+                            "transaction", "locked key", "partition", "deciding partition", "age");
+            for (LockedKey lock : locks) {
+                table.row(
+                        lock.getTransaction(),
+                        lock.getPartitionKey(),
+                        Integer.toString(lock.getPartition()),
+                        Integer.toString(lock.getDecidingPartition()),
+                        Units.duration(lock.getAgeSeconds()));
+            }
+            print(locks, table, "no transaction is open");
+        }
+    }
 
-@Command(name = "check", description = "Read all events, and print the transactions that lack some.", footer = {"", "Use it after a last-resort recovery. It also prints transactions that are in progress."})
-static final class Check extends MonitoringCommand {
-@Override void run(RidgelineClient client) {
-IncompleteTransactions incomplete = IncompleteTransactions.find(client);
-if (common.json) { JsonLines lines = new JsonLines(terminal().out()); incomplete.toJson().forEach(lines::fields); lines.flush(); }
-else if (incomplete.isEmpty()) { terminal().line("all transactions are complete"); } else { incomplete.print(terminal()); }
-} }
+    @Command(
+            name = "check",
+            description = "Read all events, and print the transactions that lack some.",
+            footer = {
+                "",
+                "Use it after a last-resort recovery. It also prints transactions that are in progress."
+            })
+    static final class Check extends MonitoringCommand {
+        @Override
+        void run(RidgelineClient client) {
+            IncompleteTransactions incomplete = IncompleteTransactions.find(client);
+            if (common.json) {
+                JsonLines lines = new JsonLines(terminal().out());
+                incomplete.toJson().forEach(lines::fields);
+                lines.flush();
+            } else if (incomplete.isEmpty()) {
+                terminal().line("all transactions are complete");
+            } else {
+                incomplete.print(terminal());
+            }
+        }
+    }
 }

@@ -1,8 +1,8 @@
 package io.ridgeline.client;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.AppendCondition;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendStreamRequest;
@@ -33,9 +33,13 @@ import org.jspecify.annotations.Nullable;
 /// It is safe to send the same object again: the event ids stay the same, so it takes effect once.
 /// Not thread-safe while it is being built.
 public final class Append {
-    static final Failure INTERRUPTED = Failure.of(ErrorCode.INDETERMINATE, Outcome.UNKNOWN, "interrupted while waiting for the answer");
+    static final Failure INTERRUPTED =
+            Failure.of(
+                    ErrorCode.INDETERMINATE,
+                    Outcome.UNKNOWN,
+                    "interrupted while waiting for the answer");
 
-private final RidgelineClient client;
+    private final RidgelineClient client;
     private final List<EventData> events = new ArrayList<>(1);
     private final List<byte[]> streamOfEvent = new ArrayList<>(1);
     private final Map<String, Expect> conditions = new LinkedHashMap<>(2);
@@ -258,13 +262,20 @@ private final RidgelineClient client;
     }
 
     /// {@return the transaction as a part of one over several keys, which may have only conditions}
-AppendRequest toPart() {
-if (events.isEmpty()) { return withoutEvents(client.timeout()).toBuilder().setPartitionKey(partitionKey()).build(); }
-try { return AppendStreamRequest.parseFrom(encode(client.timeout()).bytes()).getAppends(0); }
-catch (InvalidProtocolBufferException e) { throw new IllegalStateException("an append is not encoded correctly", e); }
-}
+    AppendRequest toPart() {
+        if (events.isEmpty()) {
+            return withoutEvents(client.timeout()).toBuilder()
+                    .setPartitionKey(partitionKey())
+                    .build();
+        }
+        try {
+            return AppendStreamRequest.parseFrom(encode(client.timeout()).bytes()).getAppends(0);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("an append is not encoded correctly", e);
+        }
+    }
 
-private AppendRequest withoutEvents(Duration limit) {
+    private AppendRequest withoutEvents(Duration limit) {
         int timeoutMillis = (int) Math.min(Integer.MAX_VALUE, Math.max(1, limit.toMillis()));
         AppendRequest.Builder request =
                 AppendRequest.newBuilder()

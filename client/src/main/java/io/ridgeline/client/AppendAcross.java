@@ -2,14 +2,16 @@ package io.ridgeline.client;
 
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendAcrossResponse;
-import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.client.internal.FeedFactory;
-import java.util.List;
 import io.ridgeline.client.internal.NodeSelector;
 import io.ridgeline.client.internal.PositionCodec;
-/// A transaction over several partition keys: either all of its parts take effect, or none, and all their conditions hold at one moment.
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// A transaction over several partition keys: either all of its parts take effect, or none, and all
+/// their conditions hold at one moment.
 ///
 /// ```java
 /// client.appendAcross(
@@ -17,47 +19,68 @@ import io.ridgeline.client.internal.PositionCodec;
 ///         client.append("account-bob").event("Credited", "5")).send();
 /// ```
 ///
-/// It takes several times as long as an ordinary append, and locks its keys meanwhile. It is safe to send the same object again: it takes effect once. Thread-safe.
+/// It takes several times as long as an ordinary append, and locks its keys meanwhile. It is safe
+/// to send the same object again: it takes effect once. Thread-safe.
 public final class AppendAcross {
-private final FeedFactory feeds;
-private final List<Append> parts;
-private final AppendAcrossRequest request;
+    private final FeedFactory feeds;
+    private final List<Append> parts;
+    private final AppendAcrossRequest request;
 
-/// The result of a transaction that took effect.
-///
-/// @param parts the results of the parts with events, in their order
-/// @param position other clients see all parts if they pass it to [Read#atLeast]
-public record Result(List<AppendResult> parts, Position position) {
-/// Copies the list.
-public Result { parts = List.copyOf(parts); } }
+    /// The result of a transaction that took effect.
+    ///
+    /// @param parts the results of the parts with events, in their order
+    /// @param position other clients see all parts if they pass it to [Read#atLeast]
+    public record Result(List<AppendResult> parts, Position position) {
+        /// Copies the list.
+        public Result {
+            parts = List.copyOf(parts);
+        }
+    }
 
-AppendAcross(FeedFactory feeds, List<Append> parts) {
-this.feeds = feeds;
-this.parts = List.copyOf(parts);
-this.request = AppendAcrossRequest.newBuilder().addAllParts(parts.stream().map(Append::toPart).toList()).build();
-}
+    AppendAcross(FeedFactory feeds, List<Append> parts) {
+        this.feeds = feeds;
+        this.parts = List.copyOf(parts);
+        this.request =
+                AppendAcrossRequest.newBuilder()
+                        .addAllParts(parts.stream().map(Append::toPart).toList())
+                        .build();
+    }
 
-/// Sends the transaction and waits until all parts are on stable storage. Fails like [Append#send].
-public Result send() { return RidgelineException.await(sendAsync(), Append.INTERRUPTED); }
+    /// Sends the transaction and waits until all parts are on stable storage. Fails like
+    /// [Append#send].
+    public Result send() {
+        return RidgelineException.await(sendAsync(), Append.INTERRUPTED);
+    }
 
-/// Sends the transaction without blocking.
-///
-/// @return completes on the client's own thread, so dependent actions must not block; fails with a [RidgelineException]
-public CompletableFuture<Result> sendAsync() {
-return feeds.unaryCalls().command(EventStoreGrpc.getAppendAcrossMethod(), request, NodeSelector.any(feeds.nodes(), false)).handle((response, failed) -> {
-if (failed == null) { return result(response); }
-RidgelineException reason = RidgelineException.translate(failed);
-feeds.session().noteConflict(reason.failure());
-throw reason;
-});
-}
+    /// Sends the transaction without blocking.
+    ///
+    /// @return completes on the client's own thread, so dependent actions must not block; fails
+    ///   with a [RidgelineException]
+    public CompletableFuture<Result> sendAsync() {
+        return feeds.unaryCalls()
+                .command(
+                        EventStoreGrpc.getAppendAcrossMethod(),
+                        request,
+                        NodeSelector.any(feeds.nodes(), false))
+                .handle((response, failed) -> {
+                    if (failed == null) {
+                        return result(response);
+                    }
+                    RidgelineException reason = RidgelineException.translate(failed);
+                    feeds.session().noteConflict(reason.failure());
+                    throw reason;
+                });
+    }
 
-private Result result(AppendAcrossResponse response) {
-response.getPosition().getPartitionsList().forEach(feeds.session()::note);
-List<AppendResult> results = new ArrayList<>();
-for (int i = 0; i < response.getPartsCount(); i++) {
-byte[] part = response.getParts(i).toByteArray();
-if (part.length > 0) { results.add(new AppendResult(parts.get(i), part, 0, part.length)); } }
-return new Result(results, PositionCodec.decode(response.getPosition()));
-}
+    private Result result(AppendAcrossResponse response) {
+        response.getPosition().getPartitionsList().forEach(feeds.session()::note);
+        List<AppendResult> results = new ArrayList<>();
+        for (int i = 0; i < response.getPartsCount(); i++) {
+            byte[] part = response.getParts(i).toByteArray();
+            if (part.length > 0) {
+                results.add(new AppendResult(parts.get(i), part, 0, part.length));
+            }
+        }
+        return new Result(results, PositionCodec.decode(response.getPosition()));
+    }
 }

@@ -64,8 +64,8 @@ public enum ErrorCode {
     POSITION_INVALID,
     /// The request needs a newer release on all nodes, and a finished upgrade.
     UPGRADE_REQUIRED,
-/// A transaction over several keys has kept the partition key locked.
-LOCKED,
+    /// A transaction over several keys has kept the partition key locked.
+    LOCKED,
     /// No server could be reached, or the connection was lost.
     UNAVAILABLE,
     /// The client was closed, or an earlier transaction of an [Appender] failed.

@@ -1,8 +1,5 @@
 package io.ridgeline.client;
 
-import io.ridgeline.api.v1.ListLocksRequest;
-import io.ridgeline.api.v1.ListLocksResponse;
-import io.ridgeline.api.v1.LockedKey;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.AuditRecord;
 import io.ridgeline.api.v1.GetDiagnosticsRequest;
@@ -10,7 +7,10 @@ import io.ridgeline.api.v1.GetDiagnosticsResponse;
 import io.ridgeline.api.v1.GetNodeDetailsRequest;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.api.v1.ListAuditRecordsResponse;
+import io.ridgeline.api.v1.ListLocksRequest;
+import io.ridgeline.api.v1.ListLocksResponse;
 import io.ridgeline.api.v1.ListSubscribersRequest;
+import io.ridgeline.api.v1.LockedKey;
 import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.api.v1.Subscriber;
 import io.ridgeline.client.internal.UnaryCalls;
@@ -57,9 +57,17 @@ public final class Monitoring {
     }
 
     /// {@return the keys that open transactions have locked, by the node that coordinates them}
-public Answers<List<LockedKey>> locks() { return askAll(address -> calls.askOnce(AdminGrpc.getListLocksMethod(), ListLocksRequest.getDefaultInstance(), address, TIMEOUT).thenApply(ListLocksResponse::getLocksList)); }
+    public Answers<List<LockedKey>> locks() {
+        return askAll(address ->
+                calls.askOnce(
+                                AdminGrpc.getListLocksMethod(),
+                                ListLocksRequest.getDefaultInstance(),
+                                address,
+                                TIMEOUT)
+                        .thenApply(ListLocksResponse::getLocksList));
+    }
 
-/// {@return the subscriptions that each node serves}
+    /// {@return the subscriptions that each node serves}
     public Answers<List<Subscriber>> subscribers() {
         return askAll(address -> subscribers(address, 0, new ArrayList<>()));
     }

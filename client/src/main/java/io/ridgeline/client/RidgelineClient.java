@@ -178,11 +178,13 @@ public final class RidgelineClient implements AutoCloseable {
     }
 
     /// Combines appends to different partition keys into one transaction.
-///
-/// @param parts 1 to 16, complete but not sent; all but one may have only conditions
-public AppendAcross appendAcross(Append... parts) { return new AppendAcross(feeds, List.of(parts)); }
+    ///
+    /// @param parts 1 to 16, complete but not sent; all but one may have only conditions
+    public AppendAcross appendAcross(Append... parts) {
+        return new AppendAcross(feeds, List.of(parts));
+    }
 
-/// {@return an appender for many transactions, with up to 1,024 in flight}
+    /// {@return an appender for many transactions, with up to 1,024 in flight}
     public Appender appender() {
         return appender(1_024, Appender.Recovery.NONE);
     }

@@ -66,7 +66,8 @@ public abstract sealed class RidgelineException extends RuntimeException
                     UNKNOWN_METHOD,
                     COMMAND_REFUSED,
                     WOULD_LOSE_REDUNDANCY,
-                    UPGRADE_REQUIRED, LOCKED,
+                    UPGRADE_REQUIRED,
+                    LOCKED,
                     UNAVAILABLE,
                     CANCELLED ->
                     failure.outcome() == Outcome.UNKNOWN

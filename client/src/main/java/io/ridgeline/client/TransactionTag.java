@@ -1,20 +1,28 @@
 package io.ridgeline.client;
 
 import java.util.Optional;
+
 /// Tells which events belong to the same [AppendAcross].
 ///
 /// @param id a hash of its keys and event ids
 /// @param parts the number of its partition keys with events
 /// @param events the number of its events
 public record TransactionTag(String id, int parts, int events) {
-/// The key of the tag.
-public static final String KEY = "$transaction";
+    /// The key of the tag.
+    public static final String KEY = "$transaction";
 
-/// {@return the transaction of an event; empty if it was appended to a single key}
-public static Optional<TransactionTag> of(RecordedEvent event) {
-for (Tag tag : event.tags()) { if (tag.key().equals(KEY)) {
-String[] fields = tag.value().split("/", -1);
-return Optional.of(new TransactionTag(fields[0], Integer.parseInt(fields[1]), Integer.parseInt(fields[2]))); } }
-return Optional.empty();
-}
+    /// {@return the transaction of an event; empty if it was appended to a single key}
+    public static Optional<TransactionTag> of(RecordedEvent event) {
+        for (Tag tag : event.tags()) {
+            if (tag.key().equals(KEY)) {
+                String[] fields = tag.value().split("/", -1);
+                return Optional.of(
+                        new TransactionTag(
+                                fields[0],
+                                Integer.parseInt(fields[1]),
+                                Integer.parseInt(fields[2])));
+            }
+        }
+        return Optional.empty();
+    }
 }

@@ -1,42 +1,62 @@
 package io.ridgeline.client;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
 class WholeTransactionsTest {
-private final List<String> handled = new ArrayList<>();
-private final WholeTransactions whole = new WholeTransactions(Position.START, events -> handled.add(events.stream().map(RecordedEvent::stream).collect(Collectors.joining())));
+    private final List<String> handled = new ArrayList<>();
+    private final WholeTransactions whole =
+            new WholeTransactions(
+                    Position.START,
+                    events ->
+                            handled.add(
+                                    events.stream()
+                                            .map(RecordedEvent::stream)
+                                            .collect(Collectors.joining())));
 
-/// @param transaction the value of the tag; empty for none
-private void arrive(String key, String transaction) {
-var event = io.ridgeline.api.v1.RecordedEvent.newBuilder().setStream(key);
-if (!transaction.isEmpty()) { event.addTagsBuilder().setKey(TransactionTag.KEY).setValue(transaction); }
-byte[] bytes = event.build().toByteArray();
-whole.onEvent(new RecordedEvent(bytes, 0, bytes.length));
-}
+    /// @param transaction the value of the tag; empty for none
+    private void arrive(String key, String transaction) {
+        var event = io.ridgeline.api.v1.RecordedEvent.newBuilder().setStream(key);
+        if (!transaction.isEmpty()) {
+            event.addTagsBuilder().setKey(TransactionTag.KEY).setValue(transaction);
+        }
+        byte[] bytes = event.build().toByteArray();
+        whole.onEvent(new RecordedEvent(bytes, 0, bytes.length));
+    }
 
-@Test void onlyLaterEventsOfTheSameKeysWaitForATransaction() {
-arrive("a", "first/2/3"); arrive("a", "second/2/2"); arrive("c", "second/2/2"); arrive("c", ""); arrive("d", ""); arrive("b", "first/2/3");
-assertThat(handled).containsExactly("d");
-arrive("b", "first/2/3");
-assertThat(handled).containsExactly("d", "abb", "ac", "c");
-}
+    @Test
+    void onlyLaterEventsOfTheSameKeysWaitForATransaction() {
+        arrive("a", "first/2/3");
+        arrive("a", "second/2/2");
+        arrive("c", "second/2/2");
+        arrive("c", "");
+        arrive("d", "");
+        arrive("b", "first/2/3");
+        assertThat(handled).containsExactly("d");
+        arrive("b", "first/2/3");
+        assertThat(handled).containsExactly("d", "abb", "ac", "c");
+    }
 
-@Test void aMissingPartEndsTheSubscriptionOnceItHasCaughtUp() {
-whole.limits(1_000, Duration.ZERO);
-arrive("a", "first/2/2");
-whole.onCheckpoint(Position.START);
-assertThatThrownBy(() -> whole.onCaughtUp(Position.START)).hasMessageContaining("have not arrived");
-}
+    @Test
+    void aMissingPartEndsTheSubscriptionOnceItHasCaughtUp() {
+        whole.limits(1_000, Duration.ZERO);
+        arrive("a", "first/2/2");
+        whole.onCheckpoint(Position.START);
+        assertThatThrownBy(() -> whole.onCaughtUp(Position.START))
+                .hasMessageContaining("have not arrived");
+    }
 
-@Test void theHeldEventsAreLimited() {
-whole.limits(1, Duration.ofDays(1));
-arrive("a", "first/2/2");
-assertThatThrownBy(() -> whole.onCheckpoint(Position.START)).hasMessageContaining("have not arrived");
-}
+    @Test
+    void theHeldEventsAreLimited() {
+        whole.limits(1, Duration.ofDays(1));
+        arrive("a", "first/2/2");
+        assertThatThrownBy(() -> whole.onCheckpoint(Position.START))
+                .hasMessageContaining("have not arrived");
+    }
 }

@@ -11,8 +11,9 @@ import org.junit.jupiter.api.Test;
 ///
 /// Longer runs: `-Dit.chaos.runs=20 -Dit.chaos.seconds=60`; with more nodes than replicas:
 /// `-Dit.chaos.spread.seconds=60 -Dit.chaos.nodes=5`; with PostgreSQL:
-/// `-Dit.chaos.mixed.seconds=60`; with layout changes: `-Dit.chaos.layout.seconds=60`; with transactions over several keys: `-Dit.chaos.transfers.seconds=60`. To repeat a
-/// run: `-Dit.seed=`.
+/// `-Dit.chaos.mixed.seconds=60`; with layout changes: `-Dit.chaos.layout.seconds=60`; with
+/// transactions over several keys: `-Dit.chaos.transfers.seconds=60`. To repeat a run:
+/// `-Dit.seed=`.
 class ChaosIT {
     @Test
     void threeNodesKeepTheirPromisesDespiteFaults() throws Exception {
@@ -36,9 +37,15 @@ class ChaosIT {
         run("mixed", 3, TestEnvironment.setting("it.chaos.mixed.seconds", 20), true);
     }
 
-    @Test void transfersBetweenPartitionsAddUpDespiteFaults() throws Exception { run("transfers", TestEnvironment.setting("it.chaos.transfers.seconds", 15), (folder, seed) -> new ChaosRun(folder, 3, seed, true).withTransfers()); }
+    @Test
+    void transfersBetweenPartitionsAddUpDespiteFaults() throws Exception {
+        run(
+                "transfers",
+                TestEnvironment.setting("it.chaos.transfers.seconds", 15),
+                (folder, seed) -> new ChaosRun(folder, 3, seed, true).withTransfers());
+    }
 
-@Test
+    @Test
     void fiveNodesKeepTheirPromisesWhileNodesJoinAndLeave() throws Exception {
         run(
                 "layout",

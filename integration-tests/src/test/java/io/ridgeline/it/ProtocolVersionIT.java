@@ -30,8 +30,8 @@ class ProtocolVersionIT {
                 assertThat(cluster.status(1).getMembersList())
                         .allSatisfy(each -> {
                             assertThat(each.getProtocolMin()).isEqualTo(1);
-                            assertThat(each.getProtocolMax()).isEqualTo(3);
-                            assertThat(each.getProtocol()).isEqualTo(3);
+                            assertThat(each.getProtocolMax()).isEqualTo(4);
+                            assertThat(each.getProtocol()).isEqualTo(4);
                         });
                 cluster.terminate(3);
                 try (FutureVersionNode _ =
@@ -55,7 +55,7 @@ class ProtocolVersionIT {
                                                 .equals("alive"));
                         assertThat(cluster.node(number).log())
                                 .contains(
-                                        "node n3 speaks protocol versions 7 to 9, this node 1 to 3:"
+                                        "node n3 speaks protocol versions 7 to 9, this node 1 to 4:"
                                                 + " they share none",
                                         "upgrade this node first, to a release that speaks 7",
                                         "docs/operations.md");
@@ -74,7 +74,7 @@ class ProtocolVersionIT {
                 Awaitility.await("n3")
                         .atMost(PATIENCE)
                         .until(() -> statusOfThirdNode(cluster, 1).getState().equals("alive"));
-                assertThat(statusOfThirdNode(cluster, 1).getProtocol()).isEqualTo(3);
+                assertThat(statusOfThirdNode(cluster, 1).getProtocol()).isEqualTo(4);
                 write(cluster);
             });
         }

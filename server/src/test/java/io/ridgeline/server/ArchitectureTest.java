@@ -67,6 +67,7 @@ class ArchitectureTest {
     /// The packages of the engine from top to bottom; its root package is the lowest layer.
     private static final List<String> ENGINE_LAYERS =
             List.of(
+                    "transaction",
                     "shard",
                     "forward",
                     "peer",

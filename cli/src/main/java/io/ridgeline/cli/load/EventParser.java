@@ -1,11 +1,11 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.client.TransactionTag;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ridgeline.cli.Uuids;
 import io.ridgeline.cli.json.JsonText;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Tag;
+import io.ridgeline.client.TransactionTag;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -140,7 +140,8 @@ public final class EventParser extends JsonSource {
             throw wrong("a tag appears twice, with the same key and value");
         }
         // The parts of an exported transaction are imported one by one.
-found.removeIf(tag -> tag.key().equals(TransactionTag.KEY)); tags = found;
+        found.removeIf(tag -> tag.key().equals(TransactionTag.KEY));
+        tags = found;
     }
 
     private byte[] content(String name) {

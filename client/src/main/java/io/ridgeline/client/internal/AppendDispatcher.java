@@ -144,8 +144,9 @@ public final class AppendDispatcher {
                 later(List.of(pending), nodes.nanosUntilUsable(pending.slot, now));
             }
         } else if (pending.sizeBytes() > SHARED_BYTES_MAX
-                || pending.lostConnections >= LOST_CONNECTIONS_MAX || pending.hasMetLock()) {
-// Separate calls may overtake each other, so only one of them goes at a time.
+                || pending.lostConnections >= LOST_CONNECTIONS_MAX
+                || pending.hasMetLock()) {
+            // Separate calls may overtake each other, so only one of them goes at a time.
             if (order.mayGo(pending, pending)) {
                 sendAlone(pending, node);
             }

@@ -206,7 +206,8 @@ public record Failure(
     /// {@return whether the same request may succeed later, here or at another node}
     boolean isTransient() {
         return switch (code) {
-            case NOT_COORDINATOR, LOCKED,
+            case NOT_COORDINATOR,
+                    LOCKED,
                     NOT_REPLICA,
                     QUORUM_UNAVAILABLE,
                     OVERLOADED,

@@ -1,7 +1,7 @@
 package io.ridgeline.client.internal;
 
-import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.AppendResult;
+import io.ridgeline.client.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -44,10 +44,13 @@ public abstract class PendingAppend extends CompletableFuture<AppendResult> {
         this.deadlineNanos = deadlineNanos;
     }
 
-    /// {@return whether it may have to wait again, which would hold up the answers of a shared call}
-final boolean hasMetLock() { return lastFailure != null && lastFailure.code() == ErrorCode.LOCKED; }
+    /// {@return whether it may have to wait again, which would hold up the answers of a shared
+    /// call}
+    final boolean hasMetLock() {
+        return lastFailure != null && lastFailure.code() == ErrorCode.LOCKED;
+    }
 
-final int sizeBytes() {
+    final int sizeBytes() {
         return encoded.bytes().length;
     }
 

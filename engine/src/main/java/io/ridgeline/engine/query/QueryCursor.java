@@ -30,9 +30,11 @@ public final class QueryCursor {
     }
 
     /// {@return the key that is searched}
-public String partitionKey() { return search.partitionKey(); }
+    public String partitionKey() {
+        return search.partitionKey();
+    }
 
-/// {@return the work so far, as a number of events}
+    /// {@return the work so far, as a number of events}
     public long examined() {
         return examined;
     }

@@ -154,7 +154,8 @@ class CodecTest {
                                 new StreamCondition(S, new Expectation.StreamExists()),
                                 new StreamCondition(S, new Expectation.ExactVersion(4))),
                         transaction(),
-                        1_700_000_000_002L, null));
+                        1_700_000_000_002L,
+                        null));
         results().forEach((name, result) -> all.put(name, new ExecuteAnswer(6, result)));
         all.put("outdated", new OutdatedIncarnation(1_700_000_000_000L));
         all.put("read-forward", new ReadIndexForward(6, P, 5_000, null));

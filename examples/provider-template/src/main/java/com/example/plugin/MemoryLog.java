@@ -136,6 +136,11 @@ final class MemoryLog implements PartitionLog {
     }
 
     @Override
+    public Optional<Entry> lastLocks() {
+        return entries.lastLocks();
+    }
+
+    @Override
     public long lastVersion(StreamKey stream) {
         return entries.lastVersion(stream);
     }

@@ -29,6 +29,7 @@ final class MemoryLogReader implements LogReader {
 
     private final List<Entry> entries = new ArrayList<>();
     private final NavigableMap<Long, Entry> configurations = new TreeMap<>();
+    private final NavigableMap<Long, Entry> locks = new TreeMap<>();
     private final NavigableMap<Long, Entry> byFirstSequence = new TreeMap<>();
     private final Map<StreamKey, NavigableMap<Long, Entry>> byFirstVersion = new HashMap<>();
 
@@ -42,6 +43,8 @@ final class MemoryLogReader implements LogReader {
         entries.add(entry);
         if (entry.kind() == EntryKind.CONFIGURATION) {
             configurations.put(entry.index(), entry);
+        } else if (entry.kind() == EntryKind.LOCKS) {
+            locks.put(entry.index(), entry);
         }
         if (entry.hasEvents()) {
             Transaction transaction = entry.transaction();
@@ -69,6 +72,7 @@ final class MemoryLogReader implements LogReader {
             Entry entry = entries.removeLast();
             bytes += bytes(entry);
             configurations.remove(entry.index());
+            locks.remove(entry.index());
             if (entry.hasEvents()) {
                 Transaction transaction = entry.transaction();
                 byFirstSequence.remove(transaction.firstSequence());
@@ -110,6 +114,10 @@ final class MemoryLogReader implements LogReader {
 
     synchronized Optional<Entry> configuration(long lastIndex) {
         return Optional.ofNullable(configurations.floorEntry(lastIndex)).map(Map.Entry::getValue);
+    }
+
+    synchronized Optional<Entry> lastLocks() {
+        return Optional.ofNullable(locks.lastEntry()).map(Map.Entry::getValue);
     }
 
     synchronized long lastVersion(StreamKey stream) {

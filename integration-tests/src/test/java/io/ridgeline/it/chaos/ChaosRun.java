@@ -34,7 +34,8 @@ public final class ChaosRun {
     private final boolean smallDisks;
     private final boolean hasDatabase;
     private final Random random;
-    private boolean changesLayout; private boolean runsTransfers;
+    private boolean changesLayout;
+    private boolean runsTransfers;
 
     /// @param folder a new, empty directory
     /// @param nodes the number of nodes, at least the number of replicas
@@ -56,9 +57,12 @@ public final class ChaosRun {
     }
 
     /// Runs transactions over several keys instead of ordinary appends.
-public ChaosRun withTransfers() { runsTransfers = true; return this; }
+    public ChaosRun withTransfers() {
+        runsTransfers = true;
+        return this;
+    }
 
-/// Runs the cluster. Fails if a promise is broken or the cluster does not recover.
+    /// Runs the cluster. Fails if a promise is broken or the cluster does not recover.
     public void run(int seconds) throws Exception {
         Map<Integer, TmpfsDisk> disks = new HashMap<>();
         try (NodeDatabase database =
@@ -106,11 +110,15 @@ public ChaosRun withTransfers() { runsTransfers = true; return this; }
             cluster.start();
             Nemesis nemesis = new Nemesis(cluster, network, disks, database, random);
             if (runsTransfers) {
-try (Transfers transfers = new Transfers(List.of(cluster.addresses().split(",")), random)) { nemesis.injectFaults(Duration.ofSeconds(seconds)); transfers.finish(); }
-stopAndVerify(cluster);
-return;
-}
-try (Workload workload =
+                try (Transfers transfers =
+                        new Transfers(List.of(cluster.addresses().split(",")), random)) {
+                    nemesis.injectFaults(Duration.ofSeconds(seconds));
+                    transfers.finish();
+                }
+                stopAndVerify(cluster);
+                return;
+            }
+            try (Workload workload =
                             new Workload(
                                     history,
                                     List.of(cluster.addresses().split(",")),

@@ -34,7 +34,10 @@ public final class AccessInterceptor implements ServerInterceptor {
     private static final String HEALTH_SERVICE = "grpc.health.v1.Health";
 
     private static final Set<String> WRITES =
-            names(EventStoreGrpc.getAppendMethod(), EventStoreGrpc.getAppendStreamMethod(), EventStoreGrpc.getAppendAcrossMethod());
+            names(
+                    EventStoreGrpc.getAppendMethod(),
+                    EventStoreGrpc.getAppendStreamMethod(),
+                    EventStoreGrpc.getAppendAcrossMethod());
 
     /// Methods that every user may call. Clients need them to find the nodes.
     private static final Set<String> OPEN_TO_ALL_USERS =

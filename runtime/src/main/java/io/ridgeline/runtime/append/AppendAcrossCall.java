@@ -1,78 +1,116 @@
 package io.ridgeline.runtime.append;
 
-import io.ridgeline.runtime.refusal.AppendRefusals;
-import io.ridgeline.runtime.wire.AppendRequestParser;
-import io.ridgeline.runtime.wire.AppendResponseWriter;
-import java.util.ArrayList;
-import io.ridgeline.runtime.access.CallAccess;
-import io.ridgeline.runtime.wire.EncodedMessage;
-import java.util.List;
+import io.grpc.stub.StreamObserver;
 import io.ridgeline.api.wire.MalformedProtoException;
-import java.util.Map;
+import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.transaction.MultiKeyTransaction;
-import java.util.Objects;
-import java.util.Optional;
-import io.ridgeline.runtime.wire.ParsedAppend;
-import io.ridgeline.runtime.wire.ProtoOutput;
+import io.ridgeline.engine.transaction.MultiKeyTransaction.Part;
+import io.ridgeline.engine.transaction.TransactionResult;
+import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.refusal.AppendRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.grpc.stub.StreamObserver;
-import java.util.concurrent.TimeUnit;
+import io.ridgeline.runtime.wire.AppendRequestParser;
+import io.ridgeline.runtime.wire.AppendResponseWriter;
+import io.ridgeline.runtime.wire.EncodedMessage;
+import io.ridgeline.runtime.wire.ParsedAppend;
+import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.spi.event.Transaction;
-import io.ridgeline.engine.transaction.TransactionResult;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.transaction.MultiKeyTransaction.Part;
-import io.ridgeline.api.v1.PartitionPosition;
-import io.ridgeline.api.v1.Position;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /// An `AppendAcross` call.
 final class AppendAcrossCall {
-/// The request, the parts with their tags, and the part that is on its way.
-private static final int COPIES_IN_MEMORY = 3;
+    /// The request, the parts with their tags, and the part that is on its way.
+    private static final int COPIES_IN_MEMORY = 3;
 
-private final AppendRouter router;
-private final AdmissionControl admission;
-private final DriverThread driver;
-private final StreamObserver<EncodedMessage> response;
+    private final AppendRouter router;
+    private final AdmissionControl admission;
+    private final DriverThread driver;
+    private final StreamObserver<EncodedMessage> response;
 
-AppendAcrossCall(AppendRouter router, AdmissionControl admission, DriverThread driver, StreamObserver<EncodedMessage> response) { this.router = router; this.admission = admission; this.driver = driver; this.response = response; }
+    AppendAcrossCall(
+            AppendRouter router,
+            AdmissionControl admission,
+            DriverThread driver,
+            StreamObserver<EncodedMessage> response) {
+        this.router = router;
+        this.admission = admission;
+        this.driver = driver;
+        this.response = response;
+    }
 
-void start(byte[] message, long callDeadlineNanos) {
-try { start(AppendRequestParser.parseParts(message, router.limits(), System.currentTimeMillis() * 1_000), callDeadlineNanos); }
-catch (MalformedProtoException e) { refuse(Refusal.invalid("message", "is not an AppendAcrossRequest: " + e.getMessage())); }
-catch (RefusedException e) { refuse(e.refusal()); }
-}
+    void start(byte[] message, long callDeadlineNanos) {
+        try {
+            start(
+                    AppendRequestParser.parseParts(
+                            message, router.limits(), System.currentTimeMillis() * 1_000),
+                    callDeadlineNanos);
+        } catch (MalformedProtoException e) {
+            refuse(Refusal.invalid("message", "is not an AppendAcrossRequest: " + e.getMessage()));
+        } catch (RefusedException e) {
+            refuse(e.refusal());
+        }
+    }
 
-private void start(AppendRequestParser.ParsedParts request, long callDeadlineNanos) {
-List<Part> parts = new ArrayList<>();
-for (ParsedAppend part : request.parts()) {
-Transaction events = Objects.requireNonNull(part.transaction());
-Refusal refusal = router.check(part, events, CallAccess.current());
-if (refusal != null) { throw new RefusedException(refusal); }
-parts.add(new Part(events, part.conditions()));
-}
-MultiKeyTransaction transaction;
-try { transaction = new MultiKeyTransaction(parts); } catch (IllegalArgumentException e) { refuse(Refusal.invalid("parts", String.valueOf(e.getMessage()))); return; }
-int bytes = COPIES_IN_MEMORY * request.parts().stream().mapToInt(ParsedAppend::bytes).sum();
-if (!admission.tryAcquire(bytes)) { throw new RefusedException(AppendRouter.overloaded(driver.partitionOf(transaction.deciding().key()))); }
-long now = System.nanoTime();
-// The caller should learn the reason before it gives up.
-long timeoutNanos = Math.min(TimeUnit.MILLISECONDS.toNanos(request.timeoutMillis()), (callDeadlineNanos - now) / 10 * 9);
-List<String> keys = parts.stream().map(Part::key).toList();
-driver.start(transaction, now + timeoutNanos, result -> {
-admission.release(1, bytes);
-switch (result) {
-case TransactionResult.Committed committed -> answer(keys, committed.byKey());
-case TransactionResult.Failed failed -> refuse(AppendRefusals.of(failed.reason(), router.addresses()));
-} });
-}
+    private void start(AppendRequestParser.ParsedParts request, long callDeadlineNanos) {
+        List<Part> parts = new ArrayList<>();
+        for (ParsedAppend part : request.parts()) {
+            Transaction events = Objects.requireNonNull(part.transaction());
+            Refusal refusal = router.check(part, events, CallAccess.current());
+            if (refusal != null) {
+                throw new RefusedException(refusal);
+            }
+            parts.add(new Part(events, part.conditions()));
+        }
+        MultiKeyTransaction transaction;
+        try {
+            transaction = new MultiKeyTransaction(parts);
+        } catch (IllegalArgumentException e) {
+            refuse(Refusal.invalid("parts", String.valueOf(e.getMessage())));
+            return;
+        }
+        int bytes = COPIES_IN_MEMORY * request.parts().stream().mapToInt(ParsedAppend::bytes).sum();
+        if (!admission.tryAcquire(bytes)) {
+            throw new RefusedException(
+                    AppendRouter.overloaded(driver.partitionOf(transaction.deciding().key())));
+        }
+        long now = System.nanoTime();
+        // The caller should learn the reason before it gives up.
+        long timeoutNanos =
+                Math.min(
+                        TimeUnit.MILLISECONDS.toNanos(request.timeoutMillis()),
+                        (callDeadlineNanos - now) / 10 * 9);
+        List<String> keys = parts.stream().map(Part::key).toList();
+        driver.start(
+                transaction,
+                now + timeoutNanos,
+                result -> {
+                    admission.release(1, bytes);
+                    switch (result) {
+                        case TransactionResult.Committed committed ->
+                                answer(keys, committed.byKey());
+                        case TransactionResult.Failed failed ->
+                                refuse(AppendRefusals.of(failed.reason(), router.addresses()));
+                    }
+                });
+    }
 
-private void answer(List<String> keys, Map<String, AppendResult.Appended> byKey) {
-ProtoOutput out = new ProtoOutput(256);
-AppendResponseWriter.writeParts(out, keys.stream().map(key -> Optional.ofNullable(byKey.get(key))).toList(), router.table().clusterId());
-response.onNext(out.toMessage());
-response.onCompleted();
-}
+    private void answer(List<String> keys, Map<String, AppendResult.Appended> byKey) {
+        ProtoOutput out = new ProtoOutput(256);
+        AppendResponseWriter.writeParts(
+                out,
+                keys.stream().map(key -> Optional.ofNullable(byKey.get(key))).toList(),
+                router.table().clusterId());
+        response.onNext(out.toMessage());
+        response.onCompleted();
+    }
 
-private void refuse(Refusal refusal) { response.onError(refusal.toException()); }
+    private void refuse(Refusal refusal) {
+        response.onError(refusal.toException());
+    }
 }

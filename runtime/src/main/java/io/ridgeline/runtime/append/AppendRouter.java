@@ -1,9 +1,7 @@
 package io.ridgeline.runtime.append;
 
-import java.util.Objects;
-import io.ridgeline.spi.PartitionId;
-import io.grpc.stub.StreamObserver;
 import io.grpc.ServerCall;
+import io.grpc.stub.StreamObserver;
 import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.ExecuteTransaction;
 import io.ridgeline.engine.Role;
@@ -22,11 +20,13 @@ import io.ridgeline.runtime.wire.AppendLimits;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ParsedAppend;
 import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Transaction;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -44,7 +44,8 @@ public final class AppendRouter {
     private final Function<NodeId, String> addresses;
     private final RemoteNodes remoteNodes;
     private final UnreadResponses unreadResponses;
-    private final AdmissionControl admission; private final DriverThread driver;
+    private final AdmissionControl admission;
+    private final DriverThread driver;
     private final int callAppendsMax;
     private final long callBytesMax;
     private volatile boolean stopping;
@@ -71,7 +72,8 @@ public final class AppendRouter {
         this.remoteNodes = remoteNodes;
         this.unreadResponses = unreadResponses;
         this.admission = new AdmissionControl(memory);
-        this.driver = new DriverThread(partitions); this.callAppendsMax = callAppendsMax;
+        this.driver = new DriverThread(partitions);
+        this.callAppendsMax = callAppendsMax;
         this.callBytesMax = callBytesMax;
     }
 
@@ -88,27 +90,44 @@ public final class AppendRouter {
     }
 
     /// Answers an `AppendAcross` call.
-public void appendAcross(byte[] message, long callDeadlineNanos, StreamObserver<EncodedMessage> response) { new AppendAcrossCall(this, admission, driver, response).start(message, callDeadlineNanos); }
+    public void appendAcross(
+            byte[] message, long callDeadlineNanos, StreamObserver<EncodedMessage> response) {
+        new AppendAcrossCall(this, admission, driver, response).start(message, callDeadlineNanos);
+    }
 
-/// Adds a partition, so that its overdue locks are resolved. Called before its shard starts.
-public void addPartition(Partition partition) { partition.setLockResolver(driver::resolve); }
+    /// Adds a partition, so that its overdue locks are resolved. Called before its shard starts.
+    public void addPartition(Partition partition) {
+        partition.setLockResolver(driver::resolve);
+    }
 
-/// {@return why a valid append cannot be submitted; null if it can}
-@Nullable Refusal check(ParsedAppend append, Transaction transaction, CallAccess access) {
-Refusal forbidden = access.check(transaction, append.conditions());
-if (forbidden != null) { return forbidden; }
-if (stopping) { return Refusal.stopping(); }
-PartitionTable table = partitions.get();
-if (table == null) { return Refusal.starting(); }
-UUID cluster = append.positionCluster();
-if (cluster != null && !cluster.equals(table.clusterId())) { return AppendRefusals.of(new AppendResult.PositionInvalid(table.ofKey(transaction.partitionKey()).id()), addresses); }
-return null;
-}
+    /// {@return why a valid append cannot be submitted; null if it can}
+    @Nullable Refusal check(ParsedAppend append, Transaction transaction, CallAccess access) {
+        Refusal forbidden = access.check(transaction, append.conditions());
+        if (forbidden != null) {
+            return forbidden;
+        }
+        if (stopping) {
+            return Refusal.stopping();
+        }
+        PartitionTable table = partitions.get();
+        if (table == null) {
+            return Refusal.starting();
+        }
+        UUID cluster = append.positionCluster();
+        if (cluster != null && !cluster.equals(table.clusterId())) {
+            return AppendRefusals.of(
+                    new AppendResult.PositionInvalid(table.ofKey(transaction.partitionKey()).id()),
+                    addresses);
+        }
+        return null;
+    }
 
-/// {@return the partitions, once an append has passed [#check]}
-PartitionTable table() { return Objects.requireNonNull(partitions.get()); }
+    /// {@return the partitions, once an append has passed [#check]}
+    PartitionTable table() {
+        return Objects.requireNonNull(partitions.get());
+    }
 
-/// {@return the number of appends that wait for a shard or for their confirmation}
+    /// {@return the number of appends that wait for a shard or for their confirmation}
     public int pendingAppends() {
         return admission.appends();
     }
@@ -180,7 +199,7 @@ PartitionTable table() { return Objects.requireNonNull(partitions.get()); }
     }
 
     private final class Routing {
-        
+
         private final long nowNanos = System.nanoTime();
         private final SortedMap<Integer, AppendBatch> batches = new TreeMap<>();
         private final CallAccess access;
@@ -199,7 +218,12 @@ PartitionTable table() { return Objects.requireNonNull(partitions.get()); }
             if (refusal != null || transaction == null) {
                 return new PendingAppend(append.bytes(), nonNull(refusal));
             }
-            Refusal obstacle = check(append, transaction, access); if (obstacle != null) { return new PendingAppend(append.bytes(), obstacle); } Partition partition = table().ofKey(transaction.partitionKey()); if (!admission.tryAcquire(append.bytes())) {
+            Refusal obstacle = check(append, transaction, access);
+            if (obstacle != null) {
+                return new PendingAppend(append.bytes(), obstacle);
+            }
+            Partition partition = table().ofKey(transaction.partitionKey());
+            if (!admission.tryAcquire(append.bytes())) {
                 return new PendingAppend(append.bytes(), overloaded(partition.id()));
             }
             long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(append.timeoutMillis());

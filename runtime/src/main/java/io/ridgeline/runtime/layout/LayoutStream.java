@@ -84,7 +84,7 @@ final class LayoutStream {
                         shard.onReadIndex(
                                 new ReadIndexRequest(
                                         partition.id(),
-                                        new ReadIndexRequest.Level.LinearizableElsewhere(),
+                                        new ReadIndexRequest.Level.LinearizableElsewhere(null),
                                         now + TIMEOUT_NANOS,
                                         answer::complete),
                                 now));

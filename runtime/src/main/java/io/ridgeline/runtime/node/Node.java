@@ -102,9 +102,12 @@ public final class Node {
         return now == null ? null : now.partitions();
     }
 
-    private void addPartition(Partition partition) { reads.addPartition(partition); appends.addPartition(partition); }
+    private void addPartition(Partition partition) {
+        reads.addPartition(partition);
+        appends.addPartition(partition);
+    }
 
-private String clientAddress(NodeId node) {
+    private String clientAddress(NodeId node) {
         RunningNode now = running;
         return now == null ? "" : now.clientAddress(node);
     }

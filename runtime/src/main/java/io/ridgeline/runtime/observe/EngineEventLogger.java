@@ -224,7 +224,8 @@ final class EngineEventLogger {
                     EngineEvent.BufferDropped _,
                     EngineEvent.Resent _,
                     EngineEvent.MessageRefused _,
-                    EngineEvent.Forwarded _, EngineEvent.LockOverdue _,
+                    EngineEvent.Forwarded _,
+                    EngineEvent.LockOverdue _,
                     EngineEvent.DuplicateAnswered _ ->
                     null;
         };

@@ -45,11 +45,13 @@ final class CallReadIndexes {
 
     /// Requests a read of everything that was acknowledged before.
     ///
-/// @param partitionKey the key whose open transactions it waits for; empty for all, null for none
+    /// @param partitionKey the key whose open transactions it waits for; empty for all, null for
+    ///   none
     /// @param sequence a sequence that the read must include, because the caller claims to have
     ///   seen it; −1 for none
     /// @throws RefusedException if the partition cannot be read here at the moment
-    void requireLatest(Partition partition, @Nullable String partitionKey, long sequence, long deadlineNanos) {
+    void requireLatest(
+            Partition partition, @Nullable String partitionKey, long sequence, long deadlineNanos) {
         readable(partition);
         ask(partition, new Level.Linearizable(partitionKey), sequence, deadlineNanos);
     }

@@ -48,7 +48,8 @@ final class GetBoundsCall extends StreamingCall<GetBoundsRequest> {
         }
         if (cursor == null) {
             cursor = plan(received);
-            readIndexes.requireLatest(cursor.partition(), received.getPartitionKey(), -1, deadlineNanos);
+            readIndexes.requireLatest(
+                    cursor.partition(), received.getPartitionKey(), -1, deadlineNanos);
         }
         if (!readIndexes.areKnown()) {
             return Step.WAIT;

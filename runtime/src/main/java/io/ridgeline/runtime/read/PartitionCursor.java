@@ -88,9 +88,14 @@ final class PartitionCursor {
     }
 
     /// {@return the key that the cursor reads; empty for the whole partition}
-String partitionKey() { if (query != null) { return query.partitionKey(); } return stream == null ? "" : stream.partitionKey(); }
+    String partitionKey() {
+        if (query != null) {
+            return query.partitionKey();
+        }
+        return stream == null ? "" : stream.partitionKey();
+    }
 
-boolean isAfterGap() {
+    boolean isAfterGap() {
         return afterGap;
     }
 

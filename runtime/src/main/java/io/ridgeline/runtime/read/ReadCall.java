@@ -72,7 +72,11 @@ final class ReadCall<Q> extends StreamingCall<Q> {
         for (ReadPlan.Part part : newPlan.parts()) {
             Partition partition = part.partition();
             if (newPlan.latest()) {
-                readIndexes.requireLatest(partition, part.cursor().partitionKey(), part.visibleSequence(), deadlineNanos);
+                readIndexes.requireLatest(
+                        partition,
+                        part.cursor().partitionKey(),
+                        part.visibleSequence(),
+                        deadlineNanos);
             } else {
                 readIndexes.require(partition, part.visibleSequence(), deadlineNanos);
             }

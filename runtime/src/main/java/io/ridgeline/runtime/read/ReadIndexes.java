@@ -155,12 +155,14 @@ public final class ReadIndexes {
     /// one is worthwhile.
     private final class LinearizableRequest {
         private final Partition partition;
-        private final Level level; private final long deadlineNanos;
+        private final Level level;
+        private final long deadlineNanos;
 
         /// The reason why the last attempt failed.
         private volatile ReadIndexResult lastFailure;
 
-        LinearizableRequest(Partition partition, Level level, long deadlineNanos) { this.level = level;
+        LinearizableRequest(Partition partition, Level level, long deadlineNanos) {
+            this.level = level;
             this.partition = partition;
             this.deadlineNanos = deadlineNanos;
             PartitionView state = partition.published();
@@ -177,7 +179,9 @@ public final class ReadIndexes {
             // The common case needs no retries, so it does without their cost.
             ask(
                     partition,
-                    level, deadlineNanos, result -> {
+                    level,
+                    deadlineNanos,
+                    result -> {
                         if (result instanceof ReadIndexResult.NotCoordinator) {
                             lastFailure = result;
                             repeat(reply);

@@ -1,7 +1,5 @@
 package io.ridgeline.runtime.read;
 
-import io.ridgeline.runtime.wire.Uuids;
-import com.google.protobuf.ByteString;
 import io.grpc.ServerCall;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Filter;
@@ -16,12 +14,11 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
+import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// A `Subscribe` call: first the existing events, then new ones as they are confirmed.
@@ -246,7 +243,7 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
     }
 
     private static Position position(SubscriptionPlan current) {
-        
+
         return Position.newBuilder()
                 .addAllPartitions(
                         current.partitions().stream()

@@ -79,9 +79,11 @@ public final class AppendRefusals {
                                 .formatted(refused.version()),
                         metadata);
             }
-            case AppendResult.StepResult step -> throw new IllegalArgumentException("not for clients: " + step);
-case AppendResult.Locked locked -> locked("partition key \"" + locked.key() + "\"", metadata);
-case AppendResult.EventIdConflict conflict -> {
+            case AppendResult.StepResult step ->
+                    throw new IllegalArgumentException("not for clients: " + step);
+            case AppendResult.Locked locked ->
+                    locked("partition key \"" + locked.key() + "\"", metadata);
+            case AppendResult.EventIdConflict conflict -> {
                 metadata.put("id", conflict.id().toString());
                 metadata.put("reason", conflict.reason().name());
                 yield new Refusal(
@@ -167,9 +169,15 @@ case AppendResult.EventIdConflict conflict -> {
         };
     }
 
-    static Refusal locked(String subject, SortedMap<String, String> metadata) { return new Refusal(ErrorCode.LOCKED, subject + " waits for the outcome of a transaction; try again, or see 'ridgeline transaction list'", metadata); }
+    static Refusal locked(String subject, SortedMap<String, String> metadata) {
+        return new Refusal(
+                ErrorCode.LOCKED,
+                subject
+                        + " waits for the outcome of a transaction; try again, or see 'ridgeline transaction list'",
+                metadata);
+    }
 
-/// {@return the metadata that name the coordinator and its address}
+    /// {@return the metadata that name the coordinator and its address}
     static SortedMap<String, String> hint(
             @Nullable NodeId coordinator, Function<NodeId, String> addresses) {
         SortedMap<String, String> hint = new TreeMap<>();

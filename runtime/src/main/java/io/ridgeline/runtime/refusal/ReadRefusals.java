@@ -63,7 +63,9 @@ public final class ReadRefusals {
             case ReadIndexResult.OtherHistory refused ->
                     otherHistory(refused.partition(), refused.history());
             case ReadIndexResult.UnknownPartition refused -> unknown(refused.partition());
-            case ReadIndexResult.Locked _ -> AppendRefusals.locked("a partition key of the read", metadata); case ReadIndexResult.Stopped refused ->
+            case ReadIndexResult.Locked _ ->
+                    AppendRefusals.locked("a partition key of the read", metadata);
+            case ReadIndexResult.Stopped refused ->
                     new Refusal(
                             ErrorCode.NOT_READY,
                             "partition " + refused.partition() + " is stopped on this node",

@@ -129,7 +129,8 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
             case EVENT_ID_CONFLICT -> Status.Code.ALREADY_EXISTS;
             case INVALID_REQUEST, TOO_LARGE -> Status.Code.INVALID_ARGUMENT;
             case NOT_FOUND -> Status.Code.NOT_FOUND;
-            case NOT_COORDINATOR, LOCKED,
+            case NOT_COORDINATOR,
+                    LOCKED,
                     NOT_REPLICA,
                     QUORUM_UNAVAILABLE,
                     INDETERMINATE,

@@ -1,7 +1,5 @@
 package io.ridgeline.runtime.service;
 
-import io.ridgeline.api.v1.ListLocksRequest;
-import io.ridgeline.api.v1.ListLocksResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
@@ -30,6 +28,8 @@ import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.Layout;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.api.v1.ListAuditRecordsResponse;
+import io.ridgeline.api.v1.ListLocksRequest;
+import io.ridgeline.api.v1.ListLocksResponse;
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.ListSubscribersRequest;
@@ -143,9 +143,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         queries.answer(observer, () -> monitoring.subscribers(request, CallAccess.current()));
     }
 
-    @Override public void listLocks(ListLocksRequest request, StreamObserver<ListLocksResponse> observer) { queries.answer(observer, () -> MonitoringCalls.locks(running(), CallAccess.current())); }
+    @Override
+    public void listLocks(ListLocksRequest request, StreamObserver<ListLocksResponse> observer) {
+        queries.answer(observer, () -> MonitoringCalls.locks(running(), CallAccess.current()));
+    }
 
-@Override
+    @Override
     public void listAuditRecords(
             ListAuditRecordsRequest request, StreamObserver<ListAuditRecordsResponse> observer) {
         queries.answer(

@@ -59,7 +59,11 @@ public final class EventStoreService implements BindableService {
         definition.bind(
                 raw(EventStoreGrpc.getAppendStreamMethod()),
                 (call, headers) -> appends.appendStream(call, callDeadlineNanos()));
-        definition.bind(raw(EventStoreGrpc.getAppendAcrossMethod()), ServerCalls.asyncUnaryCall((message, response) -> appends.appendAcross(message, callDeadlineNanos(), response))); definition.bind(
+        definition.bind(
+                raw(EventStoreGrpc.getAppendAcrossMethod()),
+                ServerCalls.asyncUnaryCall((message, response) ->
+                        appends.appendAcross(message, callDeadlineNanos(), response)));
+        definition.bind(
                 raw(EventStoreGrpc.getReadStreamMethod()),
                 new ParsingCallHandler<>(
                         ReadStreamRequest.parser(),

@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.shard;
 
-import java.util.function.Consumer;
 import io.ridgeline.engine.KeyLock;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.QuorumInUse;
@@ -12,6 +11,7 @@ import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,8 @@ public final class Partition {
     /// The coordinator, if only other nodes have replicas and the cluster has a layout.
     private volatile @Nullable NodeId remoteCoordinator;
 
-    private Listener listener = partition -> {}; private Consumer<KeyLock> lockResolver = lock -> {};
+    private Listener listener = partition -> {};
+    private Consumer<KeyLock> lockResolver = lock -> {};
 
     /// The node to which the engine forwarded the last request, if only other nodes have replicas.
     private volatile @Nullable NodeId lastForwardedTo;
@@ -126,12 +127,17 @@ public final class Partition {
         listener = only;
     }
 
-    /// Sets the receiver of overdue locks, which must only schedule work. Called before the shard starts.
-public void setLockResolver(Consumer<KeyLock> resolver) { lockResolver = resolver; }
+    /// Sets the receiver of overdue locks, which must only schedule work. Called before the shard
+    /// starts.
+    public void setLockResolver(Consumer<KeyLock> resolver) {
+        lockResolver = resolver;
+    }
 
-void onLockOverdue(KeyLock lock) { lockResolver.accept(lock); }
+    void onLockOverdue(KeyLock lock) {
+        lockResolver.accept(lock);
+    }
 
-void onForwarded(NodeId to) {
+    void onForwarded(NodeId to) {
         lastForwardedTo = to;
     }
 

@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.shard;
 
-import io.ridgeline.engine.KeyLock;
 import io.ridgeline.engine.EngineEvent;
+import io.ridgeline.engine.KeyLock;
 import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.Ports;
@@ -264,10 +264,15 @@ public final class ShardLoop implements Ports {
         return status;
     }
 
-    /// {@return the locked keys of the partitions that are coordinated here} Completes like [#status].
-public CompletableFuture<List<KeyLock>> locks() { CompletableFuture<List<KeyLock>> locks = new CompletableFuture<>(); submit((running, _) -> locks.complete(running.locks())); return locks; }
+    /// {@return the locked keys of the partitions that are coordinated here} Completes like
+    /// [#status].
+    public CompletableFuture<List<KeyLock>> locks() {
+        CompletableFuture<List<KeyLock>> locks = new CompletableFuture<>();
+        submit((running, _) -> locks.complete(running.locks()));
+        return locks;
+    }
 
-/// {@return the number of the bucket}
+    /// {@return the number of the bucket}
     public int bucketNumber() {
         return bucketNumber;
     }
@@ -525,7 +530,12 @@ public CompletableFuture<List<KeyLock>> locks() { CompletableFuture<List<KeyLock
             if (partition != null && !partition.isLocal()) {
                 partition.onForwarded(forwarded.to());
             }
-        } else if (event instanceof EngineEvent.LockOverdue overdue) { Partition partition = partitions.get(overdue.partition()); if (partition != null) { partition.onLockOverdue(overdue.lock()); } } else if (event instanceof EngineEvent.ReplicaRemoved removed) {
+        } else if (event instanceof EngineEvent.LockOverdue overdue) {
+            Partition partition = partitions.get(overdue.partition());
+            if (partition != null) {
+                partition.onLockOverdue(overdue.lock());
+            }
+        } else if (event instanceof EngineEvent.ReplicaRemoved removed) {
             Partition partition = partitions.get(removed.partition());
             if (partition != null) {
                 partition.onRemoved();

@@ -9,10 +9,9 @@ import static io.ridgeline.api.v1.AppendRequest.TRIM_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendStreamRequest.APPENDS_FIELD_NUMBER;
 
 import io.ridgeline.api.v1.AppendAcrossRequest;
-import io.ridgeline.engine.transaction.MultiKeyTransaction;
-import io.ridgeline.engine.TransactionStep;
-import java.util.UUID;
 import io.ridgeline.api.wire.ProtoReader;
+import io.ridgeline.engine.TransactionStep;
+import io.ridgeline.engine.transaction.MultiKeyTransaction;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.NewEvent;
@@ -21,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Parses `AppendRequest` and `AppendStreamRequest` messages into encoded transactions, and checks
@@ -35,8 +35,8 @@ public final class AppendRequestParser {
     private final NameParser names;
     private final long nowMicros;
 
-/// Whether the requests are the parts of a transaction over several keys.
-private boolean areParts;
+    /// Whether the requests are the parts of a transaction over several keys.
+    private boolean areParts;
 
     private AppendRequestParser(byte[] message, AppendLimits limits, long nowMicros) {
         this.limits = limits;
@@ -89,33 +89,45 @@ private boolean areParts;
     }
 
     /// The content of an `AppendAcrossRequest`.
-///
-/// @param parts all of them are valid
-public record ParsedParts(List<ParsedAppend> parts, long timeoutMillis) {}
+    ///
+    /// @param parts all of them are valid
+    public record ParsedParts(List<ParsedAppend> parts, long timeoutMillis) {}
 
-/// Parses an `AppendAcrossRequest`.
-///
-/// @throws MalformedProtoException if the bytes are not such a message
-/// @throws RefusedException if a part is invalid
-public static ParsedParts parseParts(byte[] message, AppendLimits limits, long nowMicros) {
-AppendRequestParser parser = new AppendRequestParser(message, limits, nowMicros);
-parser.areParts = true;
-parser.requireSize("parts", message.length);
-ProtoReader in = parser.in;
-List<ParsedAppend> parts = new ArrayList<>();
-long timeoutMillis = 0;
-for (int field = in.field(); field != 0; field = in.field()) {
-switch (field) {
-case AppendAcrossRequest.PARTS_FIELD_NUMBER -> {
-if (parts.size() == MultiKeyTransaction.PARTS_MAX) { throw new RefusedException(Refusal.tooLarge("parts", "fixed", "count", parts.size() + 1L, parts.size())); }
-int outer = in.enter(); parts.add(parser.parseFields(in.remaining())); in.leave(outer); }
-case AppendAcrossRequest.TIMEOUT_MILLIS_FIELD_NUMBER -> timeoutMillis = in.number();
-default -> in.skip();
-} }
-return new ParsedParts(parts, parser.timeoutMillis(timeoutMillis));
-}
+    /// Parses an `AppendAcrossRequest`.
+    ///
+    /// @throws MalformedProtoException if the bytes are not such a message
+    /// @throws RefusedException if a part is invalid
+    public static ParsedParts parseParts(byte[] message, AppendLimits limits, long nowMicros) {
+        AppendRequestParser parser = new AppendRequestParser(message, limits, nowMicros);
+        parser.areParts = true;
+        parser.requireSize("parts", message.length);
+        ProtoReader in = parser.in;
+        List<ParsedAppend> parts = new ArrayList<>();
+        long timeoutMillis = 0;
+        for (int field = in.field(); field != 0; field = in.field()) {
+            switch (field) {
+                case AppendAcrossRequest.PARTS_FIELD_NUMBER -> {
+                    if (parts.size() == MultiKeyTransaction.PARTS_MAX) {
+                        throw new RefusedException(
+                                Refusal.tooLarge(
+                                        "parts",
+                                        "fixed",
+                                        "count",
+                                        parts.size() + 1L,
+                                        parts.size()));
+                    }
+                    int outer = in.enter();
+                    parts.add(parser.parseFields(in.remaining()));
+                    in.leave(outer);
+                }
+                case AppendAcrossRequest.TIMEOUT_MILLIS_FIELD_NUMBER -> timeoutMillis = in.number();
+                default -> in.skip();
+            }
+        }
+        return new ParsedParts(parts, parser.timeoutMillis(timeoutMillis));
+    }
 
-private ParsedAppend parseAppend() {
+    private ParsedAppend parseAppend() {
         int bytes = in.remaining();
         try {
             return parseFields(bytes);
@@ -177,7 +189,10 @@ private ParsedAppend parseAppend() {
                 : StandardCharsets.US_ASCII.decode(text).toString();
     }
 
-    private Transaction transaction(String givenKey, List<NewEvent> read) { if (read.isEmpty() && areParts && !givenKey.isEmpty()) { return TransactionStep.withoutEvents(givenKey, UUID.randomUUID()); }
+    private Transaction transaction(String givenKey, List<NewEvent> read) {
+        if (read.isEmpty() && areParts && !givenKey.isEmpty()) {
+            return TransactionStep.withoutEvents(givenKey, UUID.randomUUID());
+        }
         if (read.isEmpty()) {
             throw invalid("events", "is empty");
         }
@@ -202,7 +217,7 @@ private ParsedAppend parseAppend() {
             long timeoutMillis,
             String traceparent,
             int bytes) {
-        
+
         String key = transaction.partitionKey();
         // Conditions are forwarded to the coordinator together with the transaction.
         long totalBytes =
@@ -219,15 +234,29 @@ private ParsedAppend parseAppend() {
     }
 
     private long timeoutMillis(long given) {
-if (given < 0 || given > limits.timeoutMillisMax()) { throw invalid("timeout_millis", Long.toUnsignedString(given) + " is above ridgeline.timings.write-timeout-max, " + limits.timeoutMillisMax()); }
-return given == 0 ? limits.timeoutMillis() : given;
-}
+        if (given < 0 || given > limits.timeoutMillisMax()) {
+            throw invalid(
+                    "timeout_millis",
+                    Long.toUnsignedString(given)
+                            + " is above ridgeline.timings.write-timeout-max, "
+                            + limits.timeoutMillisMax());
+        }
+        return given == 0 ? limits.timeoutMillis() : given;
+    }
 
-private void requireSize(String field, long bytes) {
-if (bytes > limits.transactionBytesMax()) { throw new RefusedException(Refusal.tooLarge(field, "ridgeline.limits.transaction-bytes", "bytes", bytes, limits.transactionBytesMax())); }
-}
+    private void requireSize(String field, long bytes) {
+        if (bytes > limits.transactionBytesMax()) {
+            throw new RefusedException(
+                    Refusal.tooLarge(
+                            field,
+                            "ridgeline.limits.transaction-bytes",
+                            "bytes",
+                            bytes,
+                            limits.transactionBytesMax()));
+        }
+    }
 
-private static RefusedException invalid(String field, String problem) {
+    private static RefusedException invalid(String field, String problem) {
         return new RefusedException(Refusal.invalid(field, problem));
     }
 }

@@ -17,17 +17,17 @@ import static io.ridgeline.api.v1.StreamVersions.LAST_VERSION_FIELD_NUMBER;
 import static io.ridgeline.api.v1.StreamVersions.STREAM_FIELD_NUMBER;
 
 import io.ridgeline.api.v1.AppendAcrossResponse;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import io.ridgeline.spi.PartitionId;
-import io.ridgeline.api.v1.Position;
-import java.util.TreeMap;
-import java.util.UUID;
 import io.ridgeline.api.v1.PartitionCoordinator;
+import io.ridgeline.api.v1.Position;
 import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.StreamVersions;
 import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.spi.PartitionId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
 
 /// Writes the responses to appends.
 public final class AppendResponseWriter {
@@ -64,21 +64,32 @@ public final class AppendResponseWriter {
     }
 
     /// Writes the fields of an `AppendAcrossResponse`.
-///
-/// @param parts empty for those without events
-public static void writeParts(ProtoOutput out, List<Optional<AppendResult.Appended>> parts, UUID cluster) {
-Map<PartitionId, AppendResult.Appended> last = new TreeMap<>();
-for (Optional<AppendResult.Appended> part : parts) {
-int begun = out.begin(AppendAcrossResponse.PARTS_FIELD_NUMBER, SHORT);
-part.ifPresent(appended -> { writeResponse(out, appended); last.merge(appended.partition(), appended, (one, other) -> one.lastSequence() > other.lastSequence() ? one : other); });
-out.end(begun, SHORT);
-}
-Position.Builder position = Position.newBuilder().setClusterId(Uuids.encode(cluster));
-last.forEach((partition, appended) -> position.addPartitionsBuilder().setPartition(partition.value()).setHistory(appended.history()).setSequence(appended.lastSequence()));
-out.sized(AppendAcrossResponse.POSITION_FIELD_NUMBER, position.build().toByteArray());
-}
+    ///
+    /// @param parts empty for those without events
+    public static void writeParts(
+            ProtoOutput out, List<Optional<AppendResult.Appended>> parts, UUID cluster) {
+        Map<PartitionId, AppendResult.Appended> last = new TreeMap<>();
+        for (Optional<AppendResult.Appended> part : parts) {
+            int begun = out.begin(AppendAcrossResponse.PARTS_FIELD_NUMBER, SHORT);
+            part.ifPresent(appended -> {
+                writeResponse(out, appended);
+                last.merge(
+                        appended.partition(),
+                        appended,
+                        (one, other) -> one.lastSequence() > other.lastSequence() ? one : other);
+            });
+            out.end(begun, SHORT);
+        }
+        Position.Builder position = Position.newBuilder().setClusterId(Uuids.encode(cluster));
+        last.forEach((partition, appended) ->
+                position.addPartitionsBuilder()
+                        .setPartition(partition.value())
+                        .setHistory(appended.history())
+                        .setSequence(appended.lastSequence()));
+        out.sized(AppendAcrossResponse.POSITION_FIELD_NUMBER, position.build().toByteArray());
+    }
 
-/// Writes the fields of an `AppendResponse`.
+    /// Writes the fields of an `AppendResponse`.
     public static void writeResponse(ProtoOutput out, AppendResult.Appended appended) {
         int position = out.begin(POSITION_FIELD_NUMBER, SHORT);
         out.unsigned(PARTITION_FIELD_NUMBER, appended.partition().value());

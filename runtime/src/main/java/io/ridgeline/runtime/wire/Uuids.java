@@ -21,6 +21,12 @@ public final class Uuids {
         return new UUID(bytes.getLong(), bytes.getLong());
     }
 
-/// {@return the 16 bytes of a UUID}
-public static ByteString encode(UUID id) { return ByteString.copyFrom(ByteBuffer.allocate(2 * Long.BYTES).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).flip()); }
+    /// {@return the 16 bytes of a UUID}
+    public static ByteString encode(UUID id) {
+        return ByteString.copyFrom(
+                ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(id.getMostSignificantBits())
+                        .putLong(id.getLeastSignificantBits())
+                        .flip());
+    }
 }

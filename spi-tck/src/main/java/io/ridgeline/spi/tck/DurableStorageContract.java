@@ -367,6 +367,26 @@ public abstract class DurableStorageContract extends EventStorageContract {
         }
 
         @Test
+        void theLastLocksAreFoundUnlessTheyWereTruncated() {
+            assertThat(log.lastLocks()).isEmpty();
+            TestEntries.append(log, P, 1, EntryKind.LOCKS, "first");
+            Entry kept = TestEntries.append(log, P, 1, EntryKind.LOCKS, "second");
+            fill();
+            reopen();
+            Entry dropped =
+                    TestEntries.append(
+                            log, P, log.state().last().epoch(), EntryKind.LOCKS, "third");
+            bucket.sync();
+            assertThat(log.lastLocks().map(Entry::encoded)).contains(dropped.encoded());
+            log.truncateAfter(dropped.index() - 1);
+            append("s");
+            assertThat(log.lastLocks().map(Entry::encoded)).contains(kept.encoded());
+            bucket.sync();
+            reopen();
+            assertThat(log.lastLocks().map(Entry::encoded)).contains(kept.encoded());
+        }
+
+        @Test
         void aTransactionOfFiveMebibytesExists() {
             Entry large =
                     TestEntries.next(

@@ -175,9 +175,20 @@ public final class Events {
     }
 
     /// {@return the same event with some sorted tags, for another transaction}
-public NewEvent withTags(List<Tag> tags) { return new NewEvent(id(), stream(), type(), contentType(), createdMicros(), schemaId, tags, metadata(), data()); }
+    public NewEvent withTags(List<Tag> tags) {
+        return new NewEvent(
+                id(),
+                stream(),
+                type(),
+                contentType(),
+                createdMicros(),
+                schemaId,
+                tags,
+                metadata(),
+                data());
+    }
 
-/// {@return a read-only view of the metadata}
+    /// {@return a read-only view of the metadata}
     public ByteBuffer metadata() {
         return ByteBuffer.wrap(bytes, metadataOffset, metadataLength).asReadOnlyBuffer();
     }
@@ -261,9 +272,11 @@ public NewEvent withTags(List<Tag> tags) { return new NewEvent(id(), stream(), t
     }
 
     /// {@return a hash of tags, metadata and data, which stays the same when the event is purged}
-public long contentHash() { return digest().getLong(); }
+    public long contentHash() {
+        return digest().getLong();
+    }
 
-/// {@return the first half of the SHA-256 of the original content}
+    /// {@return the first half of the SHA-256 of the original content}
     private ByteBuffer digest() {
         if (isPurged()) {
             return ByteBuffer.wrap(bytes, end - DIGEST_BYTES, DIGEST_BYTES);

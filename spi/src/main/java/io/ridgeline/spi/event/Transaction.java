@@ -1,6 +1,5 @@
 package io.ridgeline.spi.event;
 
-import java.util.UUID;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.codec.MalformedDataException;
@@ -261,12 +260,19 @@ public final class Transaction {
     }
 
     /// {@return a cursor at the first event}
-public Events firstEvent() { Events first = events(); first.next(); return first; }
+    public Events firstEvent() {
+        Events first = events();
+        first.next();
+        return first;
+    }
 
-/// {@return an equal transaction with bytes of its own, which can be assigned}
-public Transaction copy() { return new Transaction(Arrays.copyOfRange(bytes, offset, offset + length), 0, length, false); }
+    /// {@return an equal transaction with bytes of its own, which can be assigned}
+    public Transaction copy() {
+        return new Transaction(
+                Arrays.copyOfRange(bytes, offset, offset + length), 0, length, false);
+    }
 
-/// {@return whether this is a [Trim]}
+    /// {@return whether this is a [Trim]}
     public boolean isTrim() {
         return types.getFirst().equals(Trim.TYPE);
     }

@@ -13,8 +13,9 @@ public enum EntryKind {
     CONFIGURATION(3),
     /// The placeholder for a lost entry without events, see [Condition.GaveUp].
     GIVEN_UP(5),
-/// A change of the partition keys that are locked by transactions over several keys. It may contain a client's data, so it must not use the reserved disk space.
-LOCKS(6),
+    /// A change of the partition keys that are locked by transactions over several keys. It may
+    /// contain a client's data, so it must not use the reserved disk space.
+    LOCKS(6),
     /// Deletes the oldest events of a stream. The payload is a transaction with one event, see
     /// [io.ridgeline.spi.event.Trim]. Storage indexes it like any other.
     TRIM(8);
@@ -39,7 +40,8 @@ LOCKS(6),
             case 2 -> EPOCH_START;
             case 3 -> CONFIGURATION;
             case 5 -> GIVEN_UP;
-            case 6 -> LOCKS; case 8 -> TRIM;
+            case 6 -> LOCKS;
+            case 8 -> TRIM;
             default ->
                     throw new MalformedDataException(
                             "entry kind " + code + " is unknown; known: 1, 2, 3, 5, 6 and 8");

@@ -75,8 +75,9 @@ public interface PartitionLog {
     /// {@return the last entry of kind [EntryKind#CONFIGURATION] at or before an index}
     Optional<Entry> configuration(long lastIndex);
 
-/// {@return the last entry of kind [EntryKind#LOCKS], confirmed or not} Each takeover asks for it, so it must not scan the log.
-Optional<Entry> lastLocks();
+    /// {@return the last entry of kind [EntryKind#LOCKS], confirmed or not} Each takeover asks for
+    /// it, so it must not scan the log.
+    Optional<Entry> lastLocks();
 
     /// Announces that the streams and the event ids of a transaction will be looked up soon, with
     /// [#lastVersion] and [#find]. A remote storage can then fetch the answers for many

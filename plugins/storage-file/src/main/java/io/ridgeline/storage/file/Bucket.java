@@ -175,7 +175,10 @@ final class Bucket implements LogBucket {
     ///
     /// @return the location of the record
     long putClientEntry(Log log, Entry entry) {
-        if (!hasTrimmedFormat && (entry.kind() == EntryKind.TRIM || entry.isPurged())) {
+        if (!hasTrimmedFormat
+                && (entry.kind() == EntryKind.TRIM
+                        || entry.kind() == EntryKind.LOCKS
+                        || entry.isPurged())) {
             try {
                 FileStorage.raiseFormat(folder.disk(), FileStorage.TRIMMED_FORMAT_VERSION);
             } catch (Disk.FullException e) {

@@ -6,6 +6,7 @@ import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
@@ -143,6 +144,18 @@ final class FileLogReader implements LogReader {
         return query(() -> {
             long found = index.lastConfiguration(lastIndex);
             return found < 1 ? Optional.empty() : Optional.of(read(locate(found)).getFirst());
+        });
+    }
+
+    Optional<Entry> lastLocks(long lastIndex) {
+        return query(() -> {
+            for (long at = index.lastLocks(lastIndex); at > 0; at = index.lastLocks(at - 1)) {
+                Entry entry = read(locate(at)).getFirst();
+                if (entry.kind() == EntryKind.LOCKS) {
+                    return Optional.of(entry);
+                }
+            }
+            return Optional.empty();
         });
     }
 

@@ -4,6 +4,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
@@ -132,7 +133,7 @@ final class Log implements PartitionLog {
                                     index.nextSequence()));
         }
         long location =
-                isTransaction
+                isTransaction || entry.kind() == EntryKind.LOCKS
                         ? bucket.putClientEntry(this, entry)
                         : bucket.put(this, entry.encoded(), false);
         applyEntry(entry, location);
@@ -286,6 +287,11 @@ final class Log implements PartitionLog {
     @Override
     public Optional<Entry> configuration(long lastIndex) {
         return reader.configuration(lastIndex);
+    }
+
+    @Override
+    public Optional<Entry> lastLocks() {
+        return reader.lastLocks(state().last().index());
     }
 
     @Override

@@ -178,12 +178,16 @@ final class LogTable {
         }
     }
 
-    static List<Row> lastConfiguration(Connection connection, PartitionId partition, long lastIndex)
+    /// @param kind one with an index of its own
+    static List<Row> last(
+            Connection connection, PartitionId partition, EntryKind kind, long lastIndex)
             throws SQLException {
         try (PreparedStatement statement =
                 connection.prepareStatement(
                         ROW
-                                + "WHERE partition = ? AND kind = 3 AND index <= ?"
+                                + "WHERE partition = ? AND kind = "
+                                + kind.code()
+                                + " AND index <= ?"
                                 + " ORDER BY index DESC LIMIT 1")) {
             statement.setInt(1, partition.value());
             statement.setLong(2, lastIndex);

@@ -4,6 +4,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
@@ -297,7 +298,12 @@ final class PostgresLog implements PartitionLog {
 
     @Override
     public Optional<Entry> configuration(long lastIndex) {
-        return patientReader.configuration(lastIndex);
+        return patientReader.last(EntryKind.CONFIGURATION, lastIndex);
+    }
+
+    @Override
+    public Optional<Entry> lastLocks() {
+        return patientReader.last(EntryKind.LOCKS, state().last().index());
     }
 
     @Override

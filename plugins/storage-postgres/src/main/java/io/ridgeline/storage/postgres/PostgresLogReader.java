@@ -365,13 +365,14 @@ final class PostgresLogReader implements LogReader {
     // Queries of the owner of the log.
 
     /// {@return the last configuration entry up to an index}
-    Optional<Entry> configuration(long lastIndex) {
-        Optional<Entry> known = recent.last(EntryKind.CONFIGURATION, lastIndex);
+    Optional<Entry> last(EntryKind kind, long lastIndex) {
+        Optional<Entry> known = recent.last(kind, lastIndex);
         if (known.isPresent() || recent.hasWholeLog()) {
             return known;
         }
-        return database
-                .run(connection -> LogTable.lastConfiguration(connection, partition, lastIndex))
+        // Until the next sync, the database may have later entries that were truncated.
+long lastStored = Math.min(lastIndex, recent.firstIndex() - 1);
+return database.run(connection -> LogTable.last(connection, partition, kind, lastStored))
                 .stream()
                 .findFirst()
                 .map(this::require);

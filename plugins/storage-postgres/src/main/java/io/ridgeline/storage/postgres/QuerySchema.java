@@ -34,6 +34,7 @@ final class QuerySchema {
               FROM event, tag_terms(hashtextextended(partition_key, partition), tags) AS term
               WHERE tags IS NOT NULL;
             CREATE INDEX event_tag_term ON event_tag (term, sequence);
+            CREATE INDEX entry_locks ON entry (partition, index) WHERE kind = 6;
 
             CREATE FUNCTION add_tags() RETURNS trigger LANGUAGE plpgsql AS $$
             BEGIN
@@ -73,14 +74,14 @@ final class QuerySchema {
             CREATE INDEX trimmed_stream_waiting ON trimmed_stream (waiting_since)
               WHERE waiting_since IS NOT NULL;
 
-            -- The previous release would take trims and purged entries for damage, and replace them.
+            -- The previous release would take trims, locks and purged entries for damage, and replace them.
             CREATE FUNCTION refuse_old_release() RETURNS trigger LANGUAGE plpgsql AS $$
             BEGIN
-              IF EXISTS (SELECT FROM trimmed_stream) OR EXISTS (
+              IF EXISTS (SELECT FROM trimmed_stream) OR EXISTS (SELECT FROM entry WHERE kind = 6) OR EXISTS (
                 SELECT FROM replica r JOIN entry e ON e.partition = r.partition AND e.index > r.indexed
                 WHERE r.indexed >= 0 AND (kind = 8 OR substring(encoded FROM 30 FOR 1) = decode('02', 'hex')))
               THEN
-                RAISE 'the data has trims, which this release cannot read: upgrade this node';
+                RAISE 'the data has trims or locks, which this release cannot read: upgrade this node';
               END IF;
               RETURN NEW;
             END $$;

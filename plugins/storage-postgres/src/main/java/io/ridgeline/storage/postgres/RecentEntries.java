@@ -142,7 +142,10 @@ final class RecentEntries {
         return bytes;
     }
 
-    /// {@return whether the whole log is in memory}
+    /// {@return the index from which on all entries are in memory}
+synchronized long firstIndex() { return firstIndex; }
+
+/// {@return whether the whole log is in memory}
     synchronized boolean hasWholeLog() {
         return firstIndex == 1;
     }

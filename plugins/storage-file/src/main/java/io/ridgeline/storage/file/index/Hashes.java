@@ -66,6 +66,11 @@ final class Hashes {
         return mix(logSalt + GOLDEN);
     }
 
+    /// {@return the key under which the entries with locks of a log are listed}
+    static long locks(long logSalt) {
+        return mix(logSalt - GOLDEN);
+    }
+
     /// {@return a number of which each bit depends on all bits of the argument}
     static long mix(long value) {
         long mixed = (value ^ value >>> 30) * 0xBF58476D1CE4E5B9L;

@@ -90,6 +90,13 @@ public final class PartitionIndex {
     }
 
     private void addEvents(Entry entry, MemTable table) {
+        if (entry.kind() == EntryKind.LOCKS) {
+            table.add(
+                    PostingKind.TERMS,
+                    Hashes.locks(salt),
+                    entry.index(),
+                    EntryRef.of(logId, entry.index()));
+        }
         if (!entry.hasEvents()) {
             return;
         }
@@ -623,6 +630,14 @@ public final class PartitionIndex {
                 }
             }
         }
+    }
+
+    /// {@return the last entry up to an index that may be of kind [EntryKind#LOCKS]; −1 if there is
+    /// none}
+    public long lastLocks(long lastIndex) {
+        Postings found =
+                bucket.find(PostingKind.TERMS, Hashes.locks(salt), logId, lastIndex, false, 1);
+        return found.count() == 0 ? -1 : found.index(0);
     }
 
     /// {@return false if the log has no trim}

@@ -12,8 +12,8 @@ enum PostingKind {
     /// The entries with events of a stream, by the version of the first of these events.
     STREAMS("streams", true),
 
-    /// The entries with a [Term] under a partition key, and the trims of a log. The version is the
-    /// log index.
+    /// The entries with a [Term] under a partition key, and the trims and locks of a log. The
+    /// version is the log index.
     TERMS("terms", true);
 
     /// The end of the names of its files.

@@ -105,8 +105,10 @@ public final class SortedRunVerifier {
             }
             for (int row = (int) (index - block.firstIndex); row < block.count; row++) {
                 @Nullable Entry entry = verifyEntry(run, range, block, row);
-                if (entry != null && entry.hasEvents()) {
+                if (entry != null) {
                     addPostings(entry, range.logId(), expected);
+                }
+                if (entry != null && entry.hasEvents()) {
                     verifyIdRange(run, entry);
                 }
             }
@@ -155,6 +157,12 @@ public final class SortedRunVerifier {
 
     private void forEachKey(Entry entry, int logId, PartitionIndex.KeyVisitor visitor) {
         long salt = hashes.logSalt(logId);
+        if (entry.kind() == EntryKind.LOCKS) {
+            visitor.visit(PostingKind.TERMS, Hashes.locks(salt), entry.index());
+        }
+        if (!entry.hasEvents()) {
+            return;
+        }
         PartitionIndex.forEachKey(entry.transaction(), hashes, salt, visitor);
         // A repair may bring back tags that were purged before the entry was indexed.
         if (!isRepaired.test(EntryRef.of(logId, entry.index()))) {
@@ -215,7 +223,7 @@ public final class SortedRunVerifier {
                                 block.firstIndex + row,
                                 block.locations[row],
                                 block.lengths[row]);
-                if (entry != null && entry.hasEvents()) {
+                if (entry != null) {
                     lookUp(run, range.logId(), entry);
                 }
             }
