@@ -414,7 +414,7 @@ public final class AppendDispatcher {
                             pending.isLastingConflict(
                                     failure.details().getOrDefault("stream", ""),
                                     failure.number("current_version", -1));
-                    case EVENT_ID_CONFLICT, QUERY_CONFLICT -> true;
+                    case EVENT_ID_CONFLICT -> true;
                     default -> false;
                 };
         return lasting ? failure : failure.with(Outcome.UNKNOWN);

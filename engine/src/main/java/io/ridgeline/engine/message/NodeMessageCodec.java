@@ -82,7 +82,8 @@ final class NodeMessageCodec {
                 out.varint(forward.transaction().lengthBytes());
                 out.raw(forward.transaction().payload());
                 out.u64(forward.receiverStartedAt());
-                if (forward.step() instanceof TransactionStep step) {
+                TransactionStep step = forward.step();
+                if (step != null) {
                     out.u8(STEPS.indexOf(step.kind()));
                     step.attempt().encode(out);
                 }
@@ -101,8 +102,8 @@ final class NodeMessageCodec {
                 out.varint(forward.requestId());
                 out.u32(forward.partition().value());
                 out.varint(Math.max(0, forward.remainingNanos()));
-                if (forward.partitionKey() instanceof String key) {
-                    out.string(key);
+                if (forward.partitionKey() != null) {
+                    out.string(forward.partitionKey());
                 }
                 yield READ_FORWARD;
             }

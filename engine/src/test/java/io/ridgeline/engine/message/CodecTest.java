@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.Expectation;
+import io.ridgeline.engine.PartitionPosition;
+import io.ridgeline.engine.QueryCondition;
 import io.ridgeline.engine.ReadIndexResult;
 import io.ridgeline.engine.StreamCondition;
 import io.ridgeline.engine.StreamVersions;
+import io.ridgeline.engine.TransactionAttempt;
+import io.ridgeline.engine.TransactionStep;
 import io.ridgeline.engine.message.FromCoordinator.ConfirmTransaction;
 import io.ridgeline.engine.message.FromCoordinator.MemoryLost;
 import io.ridgeline.engine.message.FromCoordinator.RemovalConsent;
@@ -41,6 +45,7 @@ import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.event.NewEvent;
+import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.event.Transaction;
@@ -160,7 +165,45 @@ class CodecTest {
         all.put("outdated", new OutdatedIncarnation(1_700_000_000_000L));
         all.put("read-forward", new ReadIndexForward(6, P, 5_000, null));
         readResults().forEach((name, result) -> all.put(name, new ReadIndexAnswer(6, result)));
+        addVersionsThreeAndFour(all);
         return all;
+    }
+
+    private static void addVersionsThreeAndFour(Map<String, Message> all) {
+        Query query = new Query(List.of(new Query.Item(List.of("T"), List.of(new Tag("k", "v")))));
+        TransactionAttempt attempt =
+                new TransactionAttempt("t/2/2", "y", new UUID(3, 4), -5, 1, 7, -8, 9);
+        for (TransactionStep.Kind kind : TransactionStep.Kind.values()) {
+            all.put(
+                    "forward-" + kind,
+                    new ExecuteForward(
+                            6,
+                            P,
+                            1,
+                            List.of(),
+                            5_000,
+                            List.of(
+                                    new QueryCondition(query, new PartitionPosition(P, 1, -1)),
+                                    new QueryCondition(Query.ALL, null)),
+                            transaction(),
+                            2,
+                            new TransactionStep(kind, attempt)));
+        }
+        Stream.of(
+                        new AppendResult.QueryConflict(P, 1, 40, new UUID(3, 4), "s", 5, "T"),
+                        new AppendResult.ConditionTooWide(P, -1),
+                        new AppendResult.PositionInvalid(P),
+                        new AppendResult.UpgradeRequired(P, 3),
+                        new AppendResult.Locked(P, "x"),
+                        new AppendResult.Prepared(P),
+                        new AppendResult.Released(P),
+                        new AppendResult.Aborted(P, 1, 7))
+                .forEach(result ->
+                        all.put(
+                                "answer-" + result.getClass().getSimpleName(),
+                                new ExecuteAnswer(6, result)));
+        all.put("read-forward-key", new ReadIndexForward(6, P, 5_000, "x"));
+        all.put("read-locked", new ReadIndexAnswer(6, new ReadIndexResult.Locked(P)));
     }
 
     private static Map<String, ReadIndexResult> readResults() {

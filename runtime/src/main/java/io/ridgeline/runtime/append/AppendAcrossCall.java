@@ -61,7 +61,9 @@ final class AppendAcrossCall {
         List<Part> parts = new ArrayList<>();
         for (ParsedAppend part : request.parts()) {
             Transaction events = Objects.requireNonNull(part.transaction());
-            Refusal refusal = router.check(part, events, CallAccess.current());
+            // A lock holds up all streams of the key.
+CallAccess.current().requireStream(events.partitionKey());
+Refusal refusal = router.check(part, events, CallAccess.current());
             if (refusal != null) {
                 throw new RefusedException(refusal);
             }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A transaction over several keys as the client intends it, and the checks that it is atomic and
 /// serializable.
@@ -109,7 +110,15 @@ public final class CheckedTransaction {
     }
 
     private static boolean isChosenUpTo(Operation part, long index) {
-        return part.chosen() instanceof Entry entry && entry.index() <= index;
+        Entry entry = part.chosen();
+        return entry != null && entry.index() <= index;
+    }
+
+    private static boolean isChosenAs(Operation part, AppendResult.@Nullable Appended result) {
+        Entry entry = part.chosen();
+        return entry != null
+                && result != null
+                && result.firstSequence() == entry.transaction().firstSequence();
     }
 
     /// Notes a request.
@@ -123,11 +132,7 @@ public final class CheckedTransaction {
                 case TransactionResult.Committed(Map<String, AppendResult.Appended> byKey) ->
                         operations.forEach((key, part) ->
                                 require(
-                                        part.chosen() instanceof Entry entry
-                                                && byKey.get(key)
-                                                        instanceof AppendResult.Appended appended
-                                                && appended.firstSequence()
-                                                        == entry.transaction().firstSequence(),
+                                        isChosenAs(part, byKey.get(key)),
                                         "acknowledged means durable",
                                         part + " is not where " + byKey + " says"));
                 case TransactionResult.Failed(AppendResult reason) -> {

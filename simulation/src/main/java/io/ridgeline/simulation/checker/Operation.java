@@ -125,7 +125,7 @@ public final class Operation {
     }
 
     boolean isStoredAs(Transaction stored) {
-        return isTrim() && stored.isTrim()
+        return (isTrim() && stored.isTrim())
                 ? Trim.of(content).equals(Trim.of(stored))
                 : content.sameContent(stored);
     }

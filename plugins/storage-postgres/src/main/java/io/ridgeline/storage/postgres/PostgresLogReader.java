@@ -371,8 +371,9 @@ final class PostgresLogReader implements LogReader {
             return known;
         }
         // Until the next sync, the database may have later entries that were truncated.
-long lastStored = Math.min(lastIndex, recent.firstIndex() - 1);
-return database.run(connection -> LogTable.last(connection, partition, kind, lastStored))
+        long lastStored = Math.min(lastIndex, recent.firstIndex() - 1);
+        return database
+                .run(connection -> LogTable.last(connection, partition, kind, lastStored))
                 .stream()
                 .findFirst()
                 .map(this::require);

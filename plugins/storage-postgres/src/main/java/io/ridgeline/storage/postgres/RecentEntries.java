@@ -143,9 +143,11 @@ final class RecentEntries {
     }
 
     /// {@return the index from which on all entries are in memory}
-synchronized long firstIndex() { return firstIndex; }
+    synchronized long firstIndex() {
+        return firstIndex;
+    }
 
-/// {@return whether the whole log is in memory}
+    /// {@return whether the whole log is in memory}
     synchronized boolean hasWholeLog() {
         return firstIndex == 1;
     }
