@@ -334,6 +334,10 @@ final class Log implements PartitionLog {
 
     // Recovery.
 
+    UUID storageId() {
+        return storageId;
+    }
+
     /// Begins with the entries that are in sorted runs. They are confirmed.
     void loadRuns(LogPosition savedWatermark) {
         long lastIndex = index.loadRuns();

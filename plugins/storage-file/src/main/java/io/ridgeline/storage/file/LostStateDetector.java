@@ -88,8 +88,8 @@ final class LostStateDetector {
         suspects.remove(log);
     }
 
-    /// Notes that a log was formatted, so that its former state does not matter any more.
-    void setFormatted(Log log) {
+    /// Notes that a log has a new storage id, so that its former state does not matter any more.
+    void forgetFormerState(Log log) {
         setCertain(log);
         blankReasons.remove(log.partition());
     }

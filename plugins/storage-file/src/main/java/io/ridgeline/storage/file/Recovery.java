@@ -206,6 +206,10 @@ final class Recovery implements LogScan.Visitor {
                         new Records.Format(partition.storageId(), partition.logId());
                 log = bucket.restoreLog(partition.partition(), format);
                 loadIndexed(log);
+            } else if (!log.storageId().equals(partition.storageId())) {
+                // An earlier recovery has made the replica blank. The damage is still there, but
+                // must not do that again.
+                lostState.forgetFormerState(log);
             }
             lostState.setCertain(log);
             log.replayHeader(partition);
@@ -262,7 +266,7 @@ final class Recovery implements LogScan.Visitor {
             log = bucket.restoreLog(partition, format);
         } else {
             log.applyFormat(format);
-            lostState.setFormatted(log);
+            lostState.forgetFormerState(log);
             bucket.reserveLogIds(format.logId() + 1);
         }
         loadIndexed(log);

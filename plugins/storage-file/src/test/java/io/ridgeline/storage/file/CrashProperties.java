@@ -201,4 +201,10 @@ class CrashProperties {
     void seedsWithRemovalsThatHaveFailedBeforePass(long seed) {
         damageRepeatedly(new Workload(seed).withRemovals());
     }
+
+    /// The start after an index rebuild reads the damage again that has made a replica blank.
+    @Test
+    void damageMakesAReplicaBlankOnlyOnce() {
+        damageRepeatedly(new Workload(37).withTrims());
+    }
 }
