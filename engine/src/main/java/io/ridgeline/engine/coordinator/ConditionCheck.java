@@ -102,7 +102,7 @@ final class ConditionCheck {
                         context.partition(), "wide conditions", debtNanos());
             }
             cursor.read(
-                    log.storage().reader(),
+                    log.reader(),
                     lastIndex,
                     lastSequence,
                     cursor.examined() == 0 ? FIRST_PAGE_BYTES : PAGE_BYTES,

@@ -180,8 +180,7 @@ public final class ConfigurationChanges {
         long sequence = command.sequence();
         try {
             for (Entry entry :
-                    log.storage()
-                            .reader()
+                    log.reader()
                             .transactions(
                                     sequence, Direction.FORWARD, log.watermark().index(), 1)) {
                 Transaction transaction = entry.transaction();

@@ -144,7 +144,7 @@ public final class Sequencer {
         StreamKey stream = trim.stream();
         long deletable = log.storage().lastVersion(stream) - trim.keepLast();
         long requested = Math.min(trim.lastVersion(), deletable) + 1;
-        TrimmedEvents before = TrimmedEvents.of(stream, log.storage().reader(), log.lastIndex());
+        TrimmedEvents before = TrimmedEvents.of(stream, log.reader(), log.lastIndex());
         return Math.max(requested, before.firstVersion(stream));
     }
 

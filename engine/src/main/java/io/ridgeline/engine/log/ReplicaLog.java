@@ -24,6 +24,7 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
+import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.LogState;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
@@ -121,7 +122,7 @@ public final class ReplicaLog {
         tail.reset(watermark.index());
         long events = 0;
         for (long at = watermark.index() + 1; at <= lastIndex; ) {
-            for (Entry entry : log.reader().entries(at, lastIndex, TAIL_PAGE_BYTES)) {
+            for (Entry entry : reader().entries(at, lastIndex, TAIL_PAGE_BYTES)) {
                 events += entry.eventCount();
                 at = entry.index() + 1;
             }
@@ -129,7 +130,7 @@ public final class ReplicaLog {
         confirmedSequence = nextSequence - events - 1;
         long next = confirmedSequence + 1;
         for (long at = watermark.index() + 1; at <= lastIndex; ) {
-            for (Entry entry : log.reader().entries(at, lastIndex, TAIL_PAGE_BYTES)) {
+            for (Entry entry : reader().entries(at, lastIndex, TAIL_PAGE_BYTES)) {
                 next += entry.eventCount();
                 tail.add(next);
                 at = entry.index() + 1;
@@ -302,7 +303,12 @@ public final class ReplicaLog {
     ///
     /// @throws StorageException kind `DAMAGED` if the first one cannot be read
     public List<Entry> entries(long firstIndex, long lastIndexMax, int bytesMax) {
-        return log.reader().entries(firstIndex, lastIndexMax, bytesMax);
+        return reader().entries(firstIndex, lastIndexMax, bytesMax);
+    }
+
+    /// {@return the queries for the shard's thread, which outlast an outage of the storage}
+    public LogReader reader() {
+        return log.ownerReader();
     }
 
     /// {@return the first index of the epoch that an entry belongs to}
@@ -360,7 +366,7 @@ public final class ReplicaLog {
         isSequenceUnsure = true;
         try {
             for (long at = lastDamaged + 1; at <= lastIndex && isSequenceUnsure; ) {
-                for (Entry entry : log.reader().entries(at, lastIndex, TAIL_PAGE_BYTES)) {
+                for (Entry entry : reader().entries(at, lastIndex, TAIL_PAGE_BYTES)) {
                     isSequenceUnsure &= entry.eventCount() == 0;
                     at = entry.index() + 1;
                 }

@@ -100,4 +100,12 @@ public interface PartitionLog {
 
     /// {@return the queries that any thread may use}
     LogReader reader();
+
+    /// {@return the same queries, only for the owner of the bucket}
+    ///
+    /// A failure on that thread stops the bucket. So a remote storage waits here for the end of an
+    /// outage, whereas [#reader] may give up.
+    default LogReader ownerReader() {
+        return reader();
+    }
 }

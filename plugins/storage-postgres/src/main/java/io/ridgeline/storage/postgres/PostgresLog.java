@@ -343,6 +343,11 @@ final class PostgresLog implements PartitionLog {
         return reader;
     }
 
+    @Override
+    public LogReader ownerReader() {
+        return patientReader;
+    }
+
     // Called by the bucket.
 
     /// Describes the changes since the last sync.

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.config.ProviderConfig;
+import io.ridgeline.spi.event.Query;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Condition;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.PartitionLog;
+import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StorageException.Kind;
 import io.ridgeline.spi.tck.TestEntries;
@@ -22,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -121,6 +125,38 @@ class DatabaseFailureTest {
             database.kill();
             database.restart();
         });
+    }
+
+    @Test
+    void queriesOfTheOwnerOutlastAnOutageThatFailsOtherReaders() throws Exception {
+        Map<String, String> settings = database.newSettings();
+        StreamKey stream;
+        try (EventStorage storage = TestStorage.open(settings)) {
+            LogBucket bucket = storage.bucket(0);
+            PartitionLog log = bucket.open(P);
+            stream = TestEntries.append(log, P, 1, "s", 2).transaction().streams().getFirst();
+            log.append(TestEntries.trim(log, P, 1, stream, 1));
+            bucket.sync();
+            log.confirm(log.state().last());
+            while (bucket.maintain()) {
+                // Writes the events.
+            }
+        }
+        try (ExecutorService owner = Executors.newSingleThreadExecutor();
+                EventStorage storage = TestStorage.open(settings)) {
+            PartitionLog log = storage.bucket(0).open(P);
+            Search search = new Search(stream.partitionKey(), Query.ALL, -1);
+            database.kill();
+            Future<Map<StreamKey, Long>> versions =
+                    owner.submit(() -> log.ownerReader().firstVersions(Set.of(stream), 2));
+            try {
+                assertThatThrownBy(() -> log.reader().search(search, 2, 1))
+                        .hasMessageContaining("the database has failed");
+            } finally {
+                database.restart();
+            }
+            assertThat(versions.get(1, TimeUnit.MINUTES)).isEqualTo(Map.of(stream, 1L));
+        }
     }
 
     @Test
