@@ -32,17 +32,18 @@ final class EventPurger {
     private static final String ADD_TRIMS =
             """
             INSERT INTO trimmed_stream
-            SELECT partition, key, stream, max(index), 0, now()
-            FROM unnest(?::int[], ?::text[], ?::text[], ?::bigint[]) AS new (partition, key, stream, index)
+            SELECT partition, key, stream, max(index), max(version), 0, now()
+            FROM unnest(?::int[], ?::text[], ?::text[], ?::bigint[], ?::bigint[])
+              AS new (partition, key, stream, index, version)
             GROUP BY partition, key, stream
-            ON CONFLICT (partition, partition_key, trim_stream) DO UPDATE
-            SET trim_index = excluded.trim_index,
+            ON CONFLICT (partition, partition_key, stream) DO UPDATE
+            SET trim_index = excluded.trim_index, first_version = excluded.first_version,
               waiting_since = coalesce(trimmed_stream.waiting_since, now())
             """;
 
     private static final String LOCK_NEXT =
             """
-            SELECT partition, partition_key, trim_stream, trim_index, next_version FROM trimmed_stream t
+            SELECT partition, partition_key, stream, trim_index, next_version FROM trimmed_stream t
             WHERE waiting_since IS NOT NULL
               AND (SELECT bucket FROM replica WHERE partition = t.partition) = ?
             ORDER BY waiting_since LIMIT 1 FOR UPDATE
@@ -51,15 +52,11 @@ final class EventPurger {
     private static final String SAVE_PROGRESS =
             """
             UPDATE trimmed_stream SET next_version = ?, waiting_since = CASE WHEN ? THEN now() END
-            WHERE partition = ? AND partition_key = ? AND trim_stream = ?
+            WHERE partition = ? AND partition_key = ? AND stream = ?
             """;
 
     private record Task(
-            PartitionId partition,
-            String key,
-            String trimStream,
-            long trimIndex,
-            long nextVersion) {}
+            PartitionId partition, String key, String stream, long trimIndex, long nextVersion) {}
 
     private final Database database;
     private final int bucket;
@@ -81,7 +78,7 @@ final class EventPurger {
             return;
         }
         List<StreamKey> streams =
-                trims.stream().map(trim -> trim.transaction().streams().getFirst()).toList();
+                trims.stream().map(trim -> Trim.of(trim.transaction()).stream()).toList();
         batch.add(
                 ADD_TRIMS,
                 batch.array("int4", trims.stream().map(trim -> trim.partition().value()).toArray()),
@@ -93,7 +90,12 @@ final class EventPurger {
                 batch.array(
                         "text",
                         streams.stream().map(each -> IndexedName.of(each.stream())).toArray()),
-                batch.array("int8", trims.stream().map(Entry::index).toArray()));
+                batch.array("int8", trims.stream().map(Entry::index).toArray()),
+                batch.array(
+                        "int8",
+                        trims.stream()
+                                .map(trim -> Trim.firstVersion(trim.transaction()))
+                                .toArray()));
     }
 
     /// Removes the trims of a log from the queue, and waits for a running purge.
@@ -113,13 +115,14 @@ final class EventPurger {
             batch.add(
                     """
                     UPDATE trimmed_stream SET next_version = least(next_version, ?), waiting_since = now()
-                    WHERE partition = ? AND partition_key = ? AND trim_stream = ?
+                    WHERE partition = ? AND partition_key = ? AND stream = ?
                     """,
                     transaction.isTrim() ? Long.MAX_VALUE : transaction.firstVersion(i),
                     entry.partition().value(),
                     IndexedName.of(stream.partitionKey()),
                     IndexedName.of(
-                            (transaction.isTrim() ? stream : Trim.streamOf(stream)).stream()));
+                            (transaction.isTrim() ? Trim.of(transaction).stream() : stream)
+                                    .stream()));
         }
     }
 
@@ -184,12 +187,7 @@ final class EventPurger {
             hasMore = nextVersion < Trim.firstVersion(trim.transaction());
         }
         batch.add(
-                SAVE_PROGRESS,
-                nextVersion,
-                hasMore,
-                task.partition.value(),
-                task.key,
-                task.trimStream);
+                SAVE_PROGRESS, nextVersion, hasMore, task.partition.value(), task.key, task.stream);
         batch.execute();
         return true;
     }

@@ -5,7 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/// The indexes, tables and triggers for searches and trims (decision 32).
+/// The indexes, tables, triggers and the view for searches and trims (decision 32).
 ///
 /// They are no version of the [Schema], since the previous release would refuse that. The database
 /// derives them from the table `event`, so they stay complete while that release writes.
@@ -61,17 +61,38 @@ final class QuerySchema {
             CREATE TABLE trimmed_stream (
               partition integer NOT NULL,
               partition_key text NOT NULL,
-              trim_stream text NOT NULL,
+              stream text NOT NULL,
               -- The last confirmed trim.
               trim_index bigint NOT NULL,
+              -- The events before this version are trimmed.
+              first_version bigint NOT NULL,
               -- The events before this version are purged.
               next_version bigint NOT NULL,
               -- Null if all trimmed events are purged.
               waiting_since timestamptz,
-              PRIMARY KEY (partition, partition_key, trim_stream)
+              PRIMARY KEY (partition, partition_key, stream)
             );
             CREATE INDEX trimmed_stream_waiting ON trimmed_stream (waiting_since)
               WHERE waiting_since IS NOT NULL;
+
+            -- The view of the schema, without the events that readers do not see.
+            CREATE OR REPLACE VIEW events AS
+            SELECT
+              v.partition, v.sequence, v.stream, v.version, v.type, v.created_at, v.id, v.partition_key,
+              v.tags, v.schema_id,
+              coalesce(nullif(v.content_type, ''), 'application/json') AS content_type,
+              json_or_null(substring(e.encoded FROM v.data_at FOR v.data_length)) AS data,
+              json_or_null(substring(e.encoded FROM v.metadata_at FOR v.metadata_length)) AS metadata,
+              substring(e.encoded FROM v.data_at FOR v.data_length) AS data_bytes
+            FROM event v JOIN entry e USING (partition, index)
+            WHERE v.type <> '$trim'
+              AND NOT EXISTS (
+                SELECT FROM trimmed_stream t
+                WHERE (t.partition, t.partition_key, t.stream) = (v.partition, v.partition_key, v.stream)
+                  AND v.version < t.first_version)
+              -- A purged event may arrive before its trim. The byte 1 and a digest follow its empty data.
+              AND NOT (v.data_length = 0 AND length(e.encoded) >= v.data_at + 16
+                AND substring(e.encoded FROM v.data_at FOR 1) = decode('01', 'hex'));
 
             -- The previous release would take trims and purged entries for damage, and replace them.
             CREATE FUNCTION refuse_old_release() RETURNS trigger LANGUAGE plpgsql AS $$

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Tag;
@@ -88,7 +89,7 @@ class QuerySchemaTest {
                 settings,
                 """
                 DROP FUNCTION add_tags, delete_tags, tag_terms, refuse_old_release CASCADE;
-                DROP TABLE event_tag, trimmed_stream;
+                DROP TABLE event_tag, trimmed_stream CASCADE;
                 DROP INDEX event_key, event_key_type, event_key_sample
                 """);
         assertThat(problems()).isEmpty();
@@ -162,5 +163,26 @@ class QuerySchemaTest {
                 .isEqualTo(1_000);
         assertThat(matches(SEARCH)).containsExactly(299L);
         assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void theViewOmitsTrimsAndTrimmedOrPurgedEvents() throws SQLException {
+        // The tables have only a short form of this name. Empty events are never purged.
+        String stream = "s".repeat(700);
+        for (int i = 0; i < 4; i++) {
+            NewEvent empty = TestEntries.event(TestEntries.id(i), stream, "T", List.of(), 0);
+            log.append(TestEntries.next(log, P, 1, i == 0 ? "other" : "k", List.of(empty)));
+        }
+        NewEvent large = TestEntries.event(TestEntries.id(4), "purged", "T", TAGS, 100);
+        log.append(TestEntries.next(log, P, 1, "k", List.of(large)).purge(_ -> true));
+        for (int firstVersion = 1; firstVersion <= 2; firstVersion++) {
+            log.append(TestEntries.trim(log, P, 1, new StreamKey("k", stream), firstVersion));
+            confirm();
+        }
+        assertThat(
+                        TestDatabase.query(
+                                settings,
+                                "SELECT array_agg(sequence ORDER BY sequence)::text FROM events"))
+                .isEqualTo("{0,3}");
     }
 }
