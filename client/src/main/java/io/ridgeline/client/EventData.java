@@ -177,13 +177,13 @@ public final class EventData {
         return metadata;
     }
 
-    /// {@return the time at which the event happened; null to use the server's time} {@return the
-    /// time at which the event happened; empty if the server sets it}
+    /// {@return the time at which the event happened; empty if the server sets it}
     public Optional<Instant> created() {
         return Optional.ofNullable(createdMicros)
                 .map(micros -> Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
     }
 
+    /// {@return the time at which the event happened; null to use the server's time}
     @Nullable Long createdMicros() {
         return createdMicros;
     }

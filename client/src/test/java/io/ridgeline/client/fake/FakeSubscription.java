@@ -45,7 +45,7 @@ final class FakeSubscription {
                                             ? stream.getStream()
                                             : stream.getPartitionKey()));
             case PARTITION -> Set.of(request.getPartition().getPartition());
-            case ALL, SOURCE_NOT_SET ->
+            case ALL, KEY, SOURCE_NOT_SET ->
                     server.requestedPartitions(request.getAll().getPartitionsList());
         };
     }
