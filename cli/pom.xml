@@ -17,6 +17,11 @@
       <artifactId>ridgeline-client</artifactId>
     </dependency>
     <dependency>
+      <!-- Only for the encoding of the transactions in backups. -->
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-spi</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

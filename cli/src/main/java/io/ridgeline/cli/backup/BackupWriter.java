@@ -11,8 +11,10 @@ import io.ridgeline.api.v1.TransactionPage;
 import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.client.Backups;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.spi.event.Transaction;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -143,8 +145,23 @@ public final class BackupWriter {
     private boolean clusterHas(BackupPoint point, EventFile file) {
         long last = file.getLastSequence();
         return last <= point.getLastSequence()
-                && hash(cluster.read(point, last, last).getFirst())
-                        .equals(file.getLastPayloadHash());
+                && endsWith(folder, file, cluster.read(point, last, last).getFirst());
+    }
+
+    /// {@return whether a transaction is the last one of a file} Either copy may have purged
+    /// events.
+    static boolean endsWith(BackupFolder folder, EventFile file, StoredTransaction transaction) {
+        if (hash(transaction).equals(file.getLastPayloadHash())) {
+            return true;
+        }
+        TransactionPage saved =
+                folder.read(file.getFile().getPath(), TransactionPage.parser()).message();
+        return purged(saved.getTransactionsList().getLast()).equals(purged(transaction));
+    }
+
+    private static ByteBuffer purged(StoredTransaction stored) {
+        return Transaction.parse(ByteBuffer.wrap(stored.getPayload().toByteArray()))
+                .purgedPayload(_ -> true);
     }
 
     /// {@return the file that an interrupted attempt has left, if it is usable}
