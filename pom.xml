@@ -82,6 +82,16 @@
     <embedded-postgres-binaries.version>18.3.0</embedded-postgres-binaries.version>
     <oldest-postgres-binaries.version>15.17.0</oldest-postgres-binaries.version>
 
+    <!-- The frameworks of the adapters. Most applications of Axon 4 run on Spring Boot 3. -->
+    <axon4.version>4.13.0</axon4.version>
+    <axon4-spring-boot.version>3.5.16</axon4-spring-boot.version>
+    <axon5.version>5.0.1</axon5.version>
+    <reactor.version>3.8.0</reactor.version>
+    <pekko.version>1.7.0</pekko.version>
+    <pekko-scala.version>2.13.18</pekko-scala.version>
+    <spring-boot.version>4.2.0</spring-boot.version>
+    <slf4j-simple.version>2.0.17</slf4j-simple.version>
+
     <clean-plugin.version>3.5.0</clean-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
     <jar-plugin.version>3.4.2</jar-plugin.version>
@@ -100,6 +110,7 @@
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <dependency-plugin.version>3.9.0</dependency-plugin.version>
+    <exec-plugin.version>3.5.1</exec-plugin.version>
     <shade-plugin.version>3.6.1</shade-plugin.version>
     <assembly-plugin.version>3.8.0</assembly-plugin.version>
     <license-plugin.version>2.7.1</license-plugin.version>
@@ -463,6 +474,18 @@
       </activation>
       <modules>
         <module>dist</module>
+      </modules>
+    </profile>
+    <!-- The adapters need large downloads, and are no part of a node. -Dquick leaves them out. -->
+    <profile>
+      <id>adapters</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <modules>
+        <module>adapters</module>
       </modules>
     </profile>
     <!-- Publishes the modules that users build against to Maven Central; see docs/releasing.md. -->

@@ -1,0 +1,10 @@
+package io.ridgeline.axon4;
+
+import io.ridgeline.adapter.testing.CoordinatorKiller;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class Axon4KillIT extends OfficialSuite {
+@RegisterExtension static final CoordinatorKiller KILLER = new CoordinatorKiller(test -> ((OfficialSuite) test).context, "loadTrackedEvents");
+
+Axon4KillIT() { super(3); }
+}

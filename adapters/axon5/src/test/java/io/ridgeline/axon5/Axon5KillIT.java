@@ -1,0 +1,10 @@
+package io.ridgeline.axon5;
+
+import io.ridgeline.adapter.testing.CoordinatorKiller;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class Axon5KillIT extends OfficialSuite {
+@RegisterExtension static final CoordinatorKiller KILLER = new CoordinatorKiller(test -> ((OfficialSuite) test).context, "transactionRejectedWhenConcurrentlyCreatedTransactionIsCommittedFirst");
+
+Axon5KillIT() { super(3); }
+}

@@ -1,0 +1,62 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.ridgeline</groupId>
+    <artifactId>ridgeline-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>ridgeline-adapters</artifactId>
+  <packaging>pom</packaging>
+  <name>Ridgeline :: adapters</name>
+  <description>Adapters for application frameworks</description>
+
+  <modules>
+    <module>support</module>
+    <module>spring-boot-starter</module>
+    <module>axon4</module>
+    <module>axon5</module>
+    <module>pekko</module>
+    <module>quarkus/runtime</module>
+    <module>quarkus/deployment</module>
+    <module>quarkus/example</module>
+  </modules>
+
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.parameters>true</maven.compiler.parameters>
+  </properties>
+
+  <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <configuration>
+            <!-- The tests are too short for the optimizing compiler. -->
+            <argLine>@{argLine} ${test.jvm} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+            <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+            <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
+            <environmentVariables>
+              <PATH>${maven.multiModuleProjectDirectory}${path.separator}${env.PATH}</PATH>
+              <RIDGELINE_JAVA_OPTS>-XX:TieredStopAtLevel=1</RIDGELINE_JAVA_OPTS>
+            </environmentVariables>
+          </configuration>
+        </plugin>
+        <!-- Runs the example of an adapter. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>${exec-plugin.version}</version>
+          <configuration>
+            <classpathScope>test</classpathScope>
+            <cleanupDaemonThreads>false</cleanupDaemonThreads>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
+  </build>
+</project>
