@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests the queries: by each key, in both directions, within bounds, and while the writer appends.
 public abstract sealed class StorageReadContract extends StorageLogContract
-        permits EventStorageContract {
+        permits StorageSearchContract {
     private static final int MANY = 3000;
     private static final StreamKey S = new StreamKey("s", "s");
 
@@ -52,7 +52,7 @@ public abstract sealed class StorageReadContract extends StorageLogContract
     }
 
     private static List<Entry> events(List<Entry> entries) {
-        return entries.stream().filter(entry -> entry.kind() == EntryKind.TRANSACTION).toList();
+        return entries.stream().filter(entry -> entry.hasEvents()).toList();
     }
 
     private List<Entry> pages(Direction direction, long from, long lastIndex) {

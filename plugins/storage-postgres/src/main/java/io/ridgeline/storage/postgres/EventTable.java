@@ -4,7 +4,6 @@ import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.EntryKind;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,20 +48,21 @@ final class EventTable {
 
     private EventTable() {}
 
-    /// Replaces the events of an entry.
-    static void replace(SqlBatch batch, Entry entry) throws SQLException {
-        batch.add(
-                "DELETE FROM event WHERE partition = ? AND index = ?",
-                entry.partition().value(),
-                entry.index());
-        insert(batch, List.of(entry));
-    }
+    /// Replaces the events of entries.
+static void replace(SqlBatch batch, List<Entry> entries) throws SQLException {
+for (Entry entry : entries) {
+if (entry.hasEvents()) {
+batch.add("DELETE FROM event WHERE partition = ? AND sequence BETWEEN ? AND ?", entry.partition().value(), entry.transaction().firstSequence(), entry.transaction().lastSequence());
+}
+}
+insert(batch, entries);
+}
 
     /// Inserts the events of entries.
     static void insert(SqlBatch batch, List<Entry> entries) throws SQLException {
         List<@Nullable Object[]> rows = new ArrayList<>();
         for (Entry entry : entries) {
-            if (entry.kind() == EntryKind.TRANSACTION) {
+            if (entry.hasEvents()) {
                 addRows(entry, rows);
             }
         }

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// The newest entries of a log, in memory: all that are not confirmed, and the confirmed ones whose
 /// events are not in the table `event` yet.
 ///
-/// The database answers queries about all entries before these. They are confirmed, so they never
-/// change. Thread-safe.
+/// The database answers queries about all entries before these. They are confirmed, so only a purge changes them. Thread-safe.
 final class RecentEntries {
     /// Consecutive entries.
     private final List<Entry> entries = new ArrayList<>();
@@ -35,7 +34,7 @@ final class RecentEntries {
     private final Map<UUID, List<EventLocation>> ids = new HashMap<>();
 
     private long firstIndex = 1;
-    private long bytes;
+    private long bytes; private volatile boolean mayHaveTrims;
 
     /// The entries with events, for searches by sequence.
     private final List<Entry> transactions = new ArrayList<>();
@@ -56,8 +55,8 @@ final class RecentEntries {
     synchronized void add(Entry entry) {
         entries.add(entry);
         bytes += entry.lengthBytes();
-        if (entry.kind() == EntryKind.TRANSACTION) {
-            transactions.add(entry);
+        if (entry.hasEvents()) {
+            transactions.add(entry); if (entry.kind() == EntryKind.TRIM) { mayHaveTrims = true; }
             Transaction transaction = entry.transaction();
             for (StreamKey stream : transaction.streams()) {
                 streams.computeIfAbsent(stream, _ -> new ArrayDeque<>(2)).add(entry);
@@ -78,7 +77,7 @@ final class RecentEntries {
         while (!entries.isEmpty() && entries.getLast().index() > lastIndex) {
             Entry removed = entries.removeLast();
             events += removed.eventCount();
-            if (removed.kind() == EntryKind.TRANSACTION) {
+            if (removed.hasEvents()) {
                 transactions.removeLast();
             }
             forget(removed);
@@ -92,7 +91,7 @@ final class RecentEntries {
         List<Entry> removed = entries.subList(0, count);
         int withEvents = 0;
         for (Entry each : removed) {
-            withEvents += each.kind() == EntryKind.TRANSACTION ? 1 : 0;
+            withEvents += each.hasEvents() ? 1 : 0;
             forget(each);
         }
         removed.clear();
@@ -102,7 +101,7 @@ final class RecentEntries {
 
     private void forget(Entry entry) {
         bytes -= entry.lengthBytes();
-        if (entry.kind() != EntryKind.TRANSACTION) {
+        if (!entry.hasEvents()) {
             return;
         }
         for (StreamKey stream : entry.transaction().streams()) {
@@ -123,7 +122,13 @@ final class RecentEntries {
         }
     }
 
-    /// {@return the size of all entries in memory}
+    /// {@return false if the log has no trim, neither here nor in the database}
+boolean mayHaveTrims() { return mayHaveTrims; }
+
+/// Sets whether the entries before these include a trim.
+void setStoredTrims(boolean hasTrims) { mayHaveTrims = hasTrims; }
+
+/// {@return the size of all entries in memory}
     synchronized long bytes() {
         return bytes;
     }
