@@ -1,129 +1,174 @@
 package io.ridgeline.axon4;
 
-import org.axonframework.modelling.command.ConcurrencyException;
-import io.ridgeline.client.Append;
-import java.util.Optional;
-import io.ridgeline.adapter.Appends;
-import java.util.stream.Stream;
-import io.ridgeline.client.Read;
-import io.ridgeline.client.VersionConflictException;
-import io.ridgeline.client.EventIterator;
-import org.axonframework.eventhandling.DomainEventMessage;
-import io.ridgeline.client.RecordedEvent;
-import org.axonframework.modelling.command.AggregateStreamCreationException;
-import java.util.Map;
-import io.ridgeline.client.Expect;
-import org.axonframework.eventhandling.EventMessage;
-import io.ridgeline.adapter.PagedRead;
-import java.util.HashMap;
-import io.ridgeline.client.RidgelineClient;
-import java.util.List;
-import java.util.Collections;
-import org.axonframework.serialization.Serializer;
-import io.ridgeline.client.Source;
-import org.jspecify.annotations.Nullable;
-import java.util.LinkedHashMap;
 import static java.util.Objects.requireNonNull;
 
-/// Appends and reads the events of aggregates. Sequence numbers ascend within a stream, but may begin anywhere and have gaps, so the last event relates them to stream versions. Thread-safe.
+import io.ridgeline.adapter.Appends;
+import io.ridgeline.adapter.PagedRead;
+import io.ridgeline.client.Append;
+import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.Expect;
+import io.ridgeline.client.Read;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
+import io.ridgeline.client.VersionConflictException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.axonframework.eventhandling.DomainEventMessage;
+import org.axonframework.eventhandling.EventMessage;
+import org.axonframework.modelling.command.AggregateStreamCreationException;
+import org.axonframework.modelling.command.ConcurrencyException;
+import org.axonframework.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
+
+/// Appends and reads the events of aggregates. Sequence numbers ascend within a stream, but may
+/// begin anywhere and have gaps, so the last event relates them to stream versions. Thread-safe.
 final class AggregateStreams {
-private static final int CACHED_TAILS_MAX = 10_000;
+    private static final int CACHED_TAILS_MAX = 10_000;
 
-/// The end of a stream at some time.
-private record Tail(long version, long sequenceNumber) {
-static final Tail EMPTY = new Tail(-1, -1);
-}
+    /// The end of a stream at some time.
+    private record Tail(long version, long sequenceNumber) {
+        static final Tail EMPTY = new Tail(-1, -1);
+    }
 
-private final RidgelineClient client;
-private final String context;
+    private final RidgelineClient client;
+    private final String context;
 
-/// Saves a read before each append. An outdated entry is harmless, since the server checks the version.
-private final Map<String, Tail> tails = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
-@Override protected boolean removeEldestEntry(Map.Entry<String, Tail> eldest) { return size() > CACHED_TAILS_MAX; }
-});
+    /// Saves a read before each append. An outdated entry is harmless, since the server checks the
+    /// version.
+    private final Map<String, Tail> tails =
+            Collections.synchronizedMap(
+                    new LinkedHashMap<>(16, 0.75f, true) {
+                        @Override
+                        protected boolean removeEldestEntry(Map.Entry<String, Tail> eldest) {
+                            return size() > CACHED_TAILS_MAX;
+                        }
+                    });
 
-AggregateStreams(RidgelineClient client, String context) { this.client = client; this.context = context; }
+    AggregateStreams(RidgelineClient client, String context) {
+        this.client = client;
+        this.context = context;
+    }
 
-/// Appends all messages in one transaction.
-void append(List<? extends EventMessage<?>> messages, Serializer serializer) { append(messages, serializer, true); }
+    /// Appends all messages in one transaction.
+    void append(List<? extends EventMessage<?>> messages, Serializer serializer) {
+        append(messages, serializer, true);
+    }
 
-private void append(List<? extends EventMessage<?>> messages, Serializer serializer, boolean mayRetry) {
-Append append = client.append(context).partitionKey(context);
-Map<String, DomainEventMessage<?>> firstOfStream = new HashMap<>();
-Map<String, Tail> newTails = new HashMap<>();
-for (EventMessage<?> message : messages) {
-if (message instanceof DomainEventMessage<?> domain && domain.getType() != null) {
-String stream = StorageFormat.stream(context, domain.getAggregateIdentifier());
-append.stream(stream);
-Tail tail = newTails.get(stream);
-if (tail == null) {
-tail = tailBefore(stream, domain.getSequenceNumber());
-append.expect(Expect.version(tail.version()));
-firstOfStream.put(stream, domain);
-}
-if (domain.getSequenceNumber() <= tail.sequenceNumber()) { throw conflict(domain, null); }
-newTails.put(stream, new Tail(tail.version() + 1, domain.getSequenceNumber()));
-} else { append.stream(context); }
-append.event(StorageFormat.encode(message, serializer));
-}
-try { Appends.send(append); } catch (VersionConflictException e) {
-DomainEventMessage<?> refused = requireNonNull(firstOfStream.get(e.stream()));
-Tail current = readTail(e.stream());
-tails.put(e.stream(), current);
-if (!mayRetry || current.sequenceNumber() != refused.getSequenceNumber() - 1) { throw conflict(refused, e); }
-// Only skipped events follow the last one that was read.
-append(messages, serializer, false);
-return;
-}
-tails.putAll(newTails);
-}
+    private void append(
+            List<? extends EventMessage<?>> messages, Serializer serializer, boolean mayRetry) {
+        Append append = client.append(context).partitionKey(context);
+        Map<String, DomainEventMessage<?>> firstOfStream = new HashMap<>();
+        Map<String, Tail> newTails = new HashMap<>();
+        for (EventMessage<?> message : messages) {
+            if (message instanceof DomainEventMessage<?> domain && domain.getType() != null) {
+                String stream = StorageFormat.stream(context, domain.getAggregateIdentifier());
+                append.stream(stream);
+                Tail tail = newTails.get(stream);
+                if (tail == null) {
+                    tail = tailBefore(stream, domain.getSequenceNumber());
+                    append.expect(Expect.version(tail.version()));
+                    firstOfStream.put(stream, domain);
+                }
+                if (domain.getSequenceNumber() <= tail.sequenceNumber()) {
+                    throw conflict(domain, null);
+                }
+                newTails.put(stream, new Tail(tail.version() + 1, domain.getSequenceNumber()));
+            } else {
+                append.stream(context);
+            }
+            append.event(StorageFormat.encode(message, serializer));
+        }
+        try {
+            Appends.send(append);
+        } catch (VersionConflictException e) {
+            DomainEventMessage<?> refused = requireNonNull(firstOfStream.get(e.stream()));
+            Tail current = readTail(e.stream());
+            tails.put(e.stream(), current);
+            if (!mayRetry || current.sequenceNumber() != refused.getSequenceNumber() - 1) {
+                throw conflict(refused, e);
+            }
+            // Only skipped events follow the last one that was read.
+            append(messages, serializer, false);
+            return;
+        }
+        tails.putAll(newTails);
+    }
 
-private static RuntimeException conflict(DomainEventMessage<?> event, @Nullable Exception cause) {
-String aggregate = event.getType() + " " + event.getAggregateIdentifier();
-return event.getSequenceNumber() == 0 ? new AggregateStreamCreationException(aggregate + " exists already", cause) : new ConcurrencyException(aggregate + " has already reached sequence number " + event.getSequenceNumber(), cause);
-}
+    private static RuntimeException conflict(
+            DomainEventMessage<?> event, @Nullable Exception cause) {
+        String aggregate = event.getType() + " " + event.getAggregateIdentifier();
+        return event.getSequenceNumber() == 0
+                ? new AggregateStreamCreationException(aggregate + " exists already", cause)
+                : new ConcurrencyException(
+                        aggregate
+                                + " has already reached sequence number "
+                                + event.getSequenceNumber(),
+                        cause);
+    }
 
-private Tail tailBefore(String stream, long sequenceNumber) {
-Tail known = tails.getOrDefault(stream, Tail.EMPTY);
-return known.sequenceNumber() == sequenceNumber - 1 ? known : readTail(stream);
-}
+    private Tail tailBefore(String stream, long sequenceNumber) {
+        Tail known = tails.getOrDefault(stream, Tail.EMPTY);
+        return known.sequenceNumber() == sequenceNumber - 1 ? known : readTail(stream);
+    }
 
-private Tail readTail(String stream) {
-Read backward = client.read(Source.stream(stream, context)).backward().limit(1).linearizable();
-RecordedEvent last;
-try (EventIterator events = backward.iterator()) {
-if (!events.hasNext()) { return Tail.EMPTY; }
-last = events.next();
-}
-if (!last.isSkipped()) { return new Tail(last.version(), StorageFormat.sequenceNumber(last)); }
-// A skipped event has lost its number, and the aggregate continues from the one before.
-try (Stream<RecordedEvent> events = backward.from(last.version()).limit(last.version() + 1).stream()) {
-return new Tail(last.version(), events.filter(it -> !it.isSkipped()).findFirst().map(StorageFormat::sequenceNumber).orElse(-1L));
-}
-}
+    private Tail readTail(String stream) {
+        Read backward =
+                client.read(Source.stream(stream, context)).backward().linearizable();
+RecordedEvent last = backward.first().orElse(null);
+if (last == null) { return Tail.EMPTY; }
+        if (!last.isSkipped()) {
+            return new Tail(last.version(), StorageFormat.sequenceNumber(last));
+        }
+        // A skipped event has lost its number, and the aggregate continues from the one before.
+        try (Stream<RecordedEvent> events =
+                backward.from(last.version()).limit(last.version() + 1).stream()) {
+            return new Tail(
+                    last.version(),
+                    events.filter(it -> !it.isSkipped())
+                            .findFirst()
+                            .map(StorageFormat::sequenceNumber)
+                            .orElse(-1L));
+        }
+    }
 
-Optional<Long> lastSequenceNumber(String aggregate) {
-String stream = StorageFormat.stream(context, aggregate);
-Tail tail = readTail(stream);
-tails.put(stream, tail);
-return tail.sequenceNumber() < 0 ? Optional.empty() : Optional.of(tail.sequenceNumber());
-}
+    Optional<Long> lastSequenceNumber(String aggregate) {
+        String stream = StorageFormat.stream(context, aggregate);
+        Tail tail = readTail(stream);
+        tails.put(stream, tail);
+        return tail.sequenceNumber() < 0 ? Optional.empty() : Optional.of(tail.sequenceNumber());
+    }
 
-Stream<RecordedEvent> read(String aggregate, long firstNumber) {
-String stream = StorageFormat.stream(context, aggregate);
-return seek(stream, firstNumber).stream().peek(event -> tails.put(stream, new Tail(event.version(), StorageFormat.sequenceNumber(event)))).filter(event -> StorageFormat.sequenceNumber(event) >= firstNumber);
-}
+    Stream<RecordedEvent> read(String aggregate, long firstNumber) {
+        String stream = StorageFormat.stream(context, aggregate);
+        return seek(stream, firstNumber).stream()
+                .peek(event ->
+                        tails.put(
+                                stream,
+                                new Tail(event.version(), StorageFormat.sequenceNumber(event))))
+                .filter(event -> StorageFormat.sequenceNumber(event) >= firstNumber);
+    }
 
-/// {@return a read that begins at a sequence number or before it}
-private PagedRead seek(String stream, long number) {
-Source source = Source.stream(stream, context);
-if (number > 0) {
-Tail tail = readTail(stream);
-long version = tail.version() - Math.max(0, tail.sequenceNumber() - number);
-PagedRead read = PagedRead.ofStream(client, source, version);
-// Only skipped events can make this version too high.
-if (version <= 0 || read.peek().filter(first -> StorageFormat.sequenceNumber(first) <= number).isPresent()) { return read; }
-}
-return PagedRead.ofStream(client, source, 0);
-}
+    /// {@return a read that begins at a sequence number or before it}
+    private PagedRead seek(String stream, long number) {
+        Source source = Source.stream(stream, context);
+        if (number > 0) {
+            Tail tail = readTail(stream);
+            long version = tail.version() - Math.max(0, tail.sequenceNumber() - number);
+            PagedRead read = PagedRead.ofStream(client, source, version);
+            // Only skipped events can make this version too high.
+            if (version <= 0
+                    || read.peek()
+                            .filter(first -> StorageFormat.sequenceNumber(first) <= number)
+                            .isPresent()) {
+                return read;
+            }
+        }
+        return PagedRead.ofStream(client, source, 0);
+    }
 }

@@ -1,64 +1,98 @@
 package io.ridgeline.axon4;
 
-import org.axonframework.eventhandling.TrackedEventData;
-import io.ridgeline.client.Query;
+import io.ridgeline.adapter.Events;
 import io.ridgeline.adapter.PagedRead;
+import io.ridgeline.client.Position;
+import io.ridgeline.client.Query;
+import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import java.util.List;
-import org.axonframework.serialization.Serializer;
-import io.ridgeline.adapter.Events;
-import org.axonframework.eventhandling.TrackedDomainEventData;
-import org.jspecify.annotations.Nullable;
-import io.ridgeline.client.RecordedEvent;
-import io.ridgeline.client.Position;
-import org.axonframework.eventhandling.TrackingToken;
 import org.axonframework.eventhandling.GapAwareTrackingToken;
+import org.axonframework.eventhandling.TrackedDomainEventData;
+import org.axonframework.eventhandling.TrackedEventData;
+import org.axonframework.eventhandling.TrackingToken;
+import org.axonframework.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
 
 /// Gives the events of a context their tracking tokens, from some token on.
 ///
-/// Tokens have the type that Axon's JDBC and JPA engines use, so stored ones stay valid after an import. The index of an imported event is its former global index. That of any other event is its partition sequence plus [#SEQUENCE_BASE]. Indexes always ascend.
+/// Tokens have the type that Axon's JDBC and JPA engines use, so stored ones stay valid after an
+/// import. The index of an imported event is its former global index. That of any other event is
+/// its partition sequence plus [#SEQUENCE_BASE]. Indexes always ascend.
 final class TrackingCursor {
-/// Above any global index, and still exact in JSON.
-private static final long SEQUENCE_BASE = 1_000_000_000_000_000L;
+    /// Above any global index, and still exact in JSON.
+    private static final long SEQUENCE_BASE = 1_000_000_000_000_000L;
 
-private final long firstSequence;
-private long index;
+    private final long firstSequence;
+    private long index;
 
-TrackingCursor(RidgelineClient client, String context, @Nullable TrackingToken token) {
-if (token == null) { index = -1; firstSequence = 0; }
-else if (token instanceof GapAwareTrackingToken seen) {
-index = seen.getIndex();
-firstSequence = index >= SEQUENCE_BASE - 1 ? index - SEQUENCE_BASE + 1 : firstUnseen(client, context, seen);
-} else {
-throw new IllegalArgumentException("expected a GapAwareTrackingToken, but got " + token + ": delete the processor's tokens from another event store");
-}
-}
+    TrackingCursor(RidgelineClient client, String context, @Nullable TrackingToken token) {
+        if (token == null) {
+            index = -1;
+            firstSequence = 0;
+        } else if (token instanceof GapAwareTrackingToken seen) {
+            index = seen.getIndex();
+            firstSequence =
+                    index >= SEQUENCE_BASE - 1
+                            ? index - SEQUENCE_BASE + 1
+                            : firstUnseen(client, context, seen);
+        } else {
+            throw new IllegalArgumentException(
+                    "expected a GapAwareTrackingToken, but got "
+                            + token
+                            + ": delete the processor's tokens from another event store");
+        }
+    }
 
-private static long firstUnseen(RidgelineClient client, String context, GapAwareTrackingToken seen) {
-long beforeGaps = seen.hasGaps() ? seen.getGaps().first() - 1 : seen.getIndex();
-Query lastSeen = Query.tags(StorageFormat.IMPORTED_INDEX, Long.toString(beforeGaps));
-long start = PagedRead.ofKey(client, context, lastSeen, 0).peek().map(RecordedEvent::sequence).orElse(0L);
-PagedRead events = PagedRead.ofKey(client, context, Query.all(), start);
-return events.stream().filter(event -> indexOf(event) > seen.getIndex() || seen.getGaps().contains(indexOf(event))).findFirst().map(RecordedEvent::sequence).orElseGet(() -> Events.nextSequence(events.end()));
-}
+    private static long firstUnseen(
+            RidgelineClient client, String context, GapAwareTrackingToken seen) {
+        long beforeGaps = seen.hasGaps() ? seen.getGaps().first() - 1 : seen.getIndex();
+        Query lastSeen = Query.tags(StorageFormat.IMPORTED_INDEX, Long.toString(beforeGaps));
+        long start =
+                PagedRead.ofKey(client, context, lastSeen, 0)
+                        .peek()
+                        .map(RecordedEvent::sequence)
+                        .orElse(0L);
+        PagedRead events = PagedRead.ofKey(client, context, Query.all(), start);
+        return events.stream()
+                .filter(event ->
+                        indexOf(event) > seen.getIndex() || seen.getGaps().contains(indexOf(event)))
+                .findFirst()
+                .map(RecordedEvent::sequence)
+                .orElseGet(() -> Events.nextSequence(events.end()));
+    }
 
-private static long indexOf(RecordedEvent event) { return Events.tag(event, StorageFormat.IMPORTED_INDEX).map(Long::parseLong).orElse(SEQUENCE_BASE + event.sequence()); }
+    private static long indexOf(RecordedEvent event) {
+        return Events.tag(event, StorageFormat.IMPORTED_INDEX)
+                .map(Long::parseLong)
+                .orElse(SEQUENCE_BASE + event.sequence());
+    }
 
-/// {@return the token from which an event is the next one}
-static TrackingToken before(RecordedEvent event) { return token(indexOf(event) - 1); }
+    /// {@return the token from which an event is the next one}
+    static TrackingToken before(RecordedEvent event) {
+        return token(indexOf(event) - 1);
+    }
 
-/// {@return the token that covers all events up to a position}
-static TrackingToken at(Position position) { return token(SEQUENCE_BASE + Events.nextSequence(position) - 1); }
+    /// {@return the token that covers all events up to a position}
+    static TrackingToken at(Position position) {
+        return token(SEQUENCE_BASE + Events.nextSequence(position) - 1);
+    }
 
-private static TrackingToken token(long index) { return GapAwareTrackingToken.newInstance(index, List.of()); }
+    private static TrackingToken token(long index) {
+        return GapAwareTrackingToken.newInstance(index, List.of());
+    }
 
-/// {@return the sequence to read from}
-long firstSequence() { return firstSequence; }
+    /// {@return the sequence to read from}
+    long firstSequence() {
+        return firstSequence;
+    }
 
-/// {@return the next event with its token}
-TrackedEventData<byte[]> advance(RecordedEvent event, Serializer serializer) {
-long own = indexOf(event);
-index = own > index ? own : SEQUENCE_BASE + event.sequence();
-return new TrackedDomainEventData<>(token(index), StorageFormat.decode(event, StorageFormat.aggregate(event), serializer));
-}
+    /// {@return the next event with its token}
+    TrackedEventData<byte[]> advance(RecordedEvent event, Serializer serializer) {
+        long own = indexOf(event);
+        index = own > index ? own : SEQUENCE_BASE + event.sequence();
+        return new TrackedDomainEventData<>(
+                token(index),
+                StorageFormat.decode(event, StorageFormat.aggregate(event), serializer));
+    }
 }

@@ -1,116 +1,159 @@
 package io.ridgeline.axon4;
 
-import org.axonframework.eventhandling.GenericEventMessage;
-import org.axonframework.serialization.json.JacksonSerializer;
-import org.axonframework.modelling.command.ConcurrencyException;
-import org.axonframework.eventhandling.EventMessage;
-import org.axonframework.eventsourcing.eventstore.EventStore;
-import io.ridgeline.adapter.testing.TestCluster;
-import org.axonframework.serialization.SerializedObject;
-import io.ridgeline.client.RidgelineClient;
-import java.util.UUID;
-import java.util.List;
-import org.axonframework.eventhandling.TrackedEventMessage;
-import org.axonframework.serialization.Serializer;
-import io.ridgeline.client.Source;
-import org.axonframework.eventhandling.DomainEventMessage;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Test;
-import org.axonframework.eventhandling.GapAwareTrackingToken;
-import org.axonframework.modelling.command.AggregateStreamCreationException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-
 import static org.axonframework.eventsourcing.utils.EventStoreTestUtils.createEvent;
+
+import io.ridgeline.adapter.testing.TestCluster;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
+import java.util.List;
+import java.util.UUID;
+import org.axonframework.eventhandling.DomainEventMessage;
+import org.axonframework.eventhandling.EventMessage;
+import org.axonframework.eventhandling.GapAwareTrackingToken;
+import org.axonframework.eventhandling.GenericEventMessage;
+import org.axonframework.eventhandling.TrackedEventMessage;
+import org.axonframework.eventsourcing.eventstore.EventStore;
+import org.axonframework.modelling.command.AggregateStreamCreationException;
+import org.axonframework.modelling.command.ConcurrencyException;
+import org.axonframework.serialization.SerializedObject;
+import org.axonframework.serialization.Serializer;
+import org.axonframework.serialization.json.JacksonSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// Behaviour that applications rely on, and that the official suite does not cover.
 @Timeout(120)
 class Axon4EngineIT {
-private static final Serializer JSON = JacksonSerializer.defaultSerializer();
+    private static final Serializer JSON = JacksonSerializer.defaultSerializer();
 
-private final RidgelineClient client = TestCluster.ofSize(1).client();
-private final String context = TestCluster.newContext();
-private final RidgelineEventStorageEngine engine = builder().build();
-private final RidgelineEventStorageEngine otherInstance = builder().build();
+    private final RidgelineClient client = TestCluster.ofSize(1).client();
+    private final String context = TestCluster.newContext();
+    private final RidgelineEventStorageEngine engine = builder().build();
+    private final RidgelineEventStorageEngine otherInstance = builder().build();
 
-private RidgelineEventStorageEngine.Builder builder() { return RidgelineEventStorageEngine.builder(client).context(context).eventSerializer(JSON).snapshotSerializer(JSON); }
+    private RidgelineEventStorageEngine.Builder builder() {
+        return RidgelineEventStorageEngine.builder(client)
+                .context(context)
+                .eventSerializer(JSON)
+                .snapshotSerializer(JSON);
+    }
 
-@Test void anAggregateMayBeginAtOneAndHaveGaps() {
-engine.appendEvents(createEvent("a", 1), createEvent("a", 2));
-assertThatThrownBy(() -> otherInstance.appendEvents(createEvent("a", 2))).isInstanceOf(ConcurrencyException.class);
-otherInstance.appendEvents(createEvent("a", 3), createEvent("a", 7), createEvent("a", 8));
+    @Test
+    void anAggregateMayBeginAtOneAndHaveGaps() {
+        engine.appendEvents(createEvent("a", 1), createEvent("a", 2));
+        assertThatThrownBy(() -> otherInstance.appendEvents(createEvent("a", 2)))
+                .isInstanceOf(ConcurrencyException.class);
+        otherInstance.appendEvents(createEvent("a", 3), createEvent("a", 7), createEvent("a", 8));
 
-assertThat(numbers("a", 0)).containsExactly(1L, 2L, 3L, 7L, 8L);
-assertThat(numbers("a", 3)).containsExactly(3L, 7L, 8L);
-assertThat(numbers("a", 5)).containsExactly(7L, 8L);
-assertThat(numbers("a", 9)).isEmpty();
-assertThat(engine.lastSequenceNumberFor("a")).contains(8L);
-assertThat(engine.lastSequenceNumberFor("b")).isEmpty();
-}
+        assertThat(numbers("a", 0)).containsExactly(1L, 2L, 3L, 7L, 8L);
+        assertThat(numbers("a", 3)).containsExactly(3L, 7L, 8L);
+        assertThat(numbers("a", 5)).containsExactly(7L, 8L);
+        assertThat(numbers("a", 9)).isEmpty();
+        assertThat(engine.lastSequenceNumberFor("a")).contains(8L);
+        assertThat(engine.lastSequenceNumberFor("b")).isEmpty();
+    }
 
-@Test void aConflictRejectsTheEventsOfAllAggregates() {
-engine.appendEvents(createEvent("a", 0));
-assertThatThrownBy(() -> otherInstance.appendEvents(createEvent("a", 0))).isInstanceOf(AggregateStreamCreationException.class);
-otherInstance.appendEvents(createEvent("a", 1));
+    @Test
+    void aConflictRejectsTheEventsOfAllAggregates() {
+        engine.appendEvents(createEvent("a", 0));
+        assertThatThrownBy(() -> otherInstance.appendEvents(createEvent("a", 0)))
+                .isInstanceOf(AggregateStreamCreationException.class);
+        otherInstance.appendEvents(createEvent("a", 1));
 
-assertThatThrownBy(() -> engine.appendEvents(createEvent("b", 0), createEvent("a", 1))).isInstanceOf(ConcurrencyException.class);
-assertThat(numbers("b", 0)).isEmpty();
-}
+        assertThatThrownBy(() -> engine.appendEvents(createEvent("b", 0), createEvent("a", 1)))
+                .isInstanceOf(ConcurrencyException.class);
+        assertThat(numbers("b", 0)).isEmpty();
+    }
 
-@Test void identifiersNeedNotBeUuids() {
-String capitals = "ABCDEF00-0000-4000-8000-000000000000";
-engine.appendEvents(createEvent("order-7", "a", 0), createEvent(capitals, "a", 1));
-assertThat(engine.readEvents("a").asStream().map(EventMessage::getIdentifier)).containsExactly("order-7", capitals);
-}
+    @Test
+    void identifiersNeedNotBeUuids() {
+        String capitals = "ABCDEF00-0000-4000-8000-000000000000";
+        engine.appendEvents(createEvent("order-7", "a", 0), createEvent(capitals, "a", 1));
+        assertThat(engine.readEvents("a").asStream().map(EventMessage::getIdentifier))
+                .containsExactly("order-7", capitals);
+    }
 
-@Test void anAggregateContinuesAfterItsLastEventWasSkipped() {
-DomainEventMessage<String> poison = createEvent("a", 2);
-engine.appendEvents(createEvent("a", 0), createEvent("a", 1), poison);
-client.operations().skip(client.get(UUID.fromString(poison.getIdentifier())).orElseThrow(), "a test");
-await().atMost(TestCluster.PATIENCE).until(() -> numbers("a", 0).size() == 2);
+    @Test
+    void anAggregateContinuesAfterItsLastEventWasSkipped() {
+        DomainEventMessage<String> poison = createEvent("a", 2);
+        engine.appendEvents(createEvent("a", 0), createEvent("a", 1), poison);
+        client.operations()
+                .skip(client.get(UUID.fromString(poison.getIdentifier())).orElseThrow(), "a test");
+        await().atMost(TestCluster.PATIENCE).until(() -> numbers("a", 0).size() == 2);
 
-engine.appendEvents(createEvent("a", 2));
-assertThat(numbers("a", 1)).containsExactly(1L, 2L);
-}
+        engine.appendEvents(createEvent("a", 2));
+        assertThat(numbers("a", 1)).containsExactly(1L, 2L);
+    }
 
-@Test void onlyTheNewestSnapshotIsKept() {
-engine.storeSnapshot(createEvent("a", 3));
-engine.storeSnapshot(createEvent("a", 6));
-assertThat(client.read(Source.stream(context + "-snapshots/a")).stream().map(StorageFormat::sequenceNumber)).containsExactly(6L);
-}
+    @Test
+    void onlyTheNewestSnapshotIsKept() {
+        engine.storeSnapshot(createEvent("a", 3));
+        engine.storeSnapshot(createEvent("a", 6));
+        assertThat(
+                        client.read(Source.stream(context + "-snapshots/a")).stream()
+                                .map(StorageFormat::sequenceNumber))
+                .containsExactly(6L);
+    }
 
-@Test void tokensFromBeforeAnImportSkipNothing() {
-for (long index : List.of(1L, 2L, 51L, 52L)) {
-client.append(context).event(StorageFormat.encode(new GenericEventMessage<>("row " + index), JSON).withTag(StorageFormat.IMPORTED_INDEX, Long.toString(index))).send();
-}
-engine.appendEvents(new GenericEventMessage<>("new"));
+    @Test
+    void tokensFromBeforeAnImportSkipNothing() {
+        for (long index : List.of(1L, 2L, 51L, 52L)) {
+            client.append(context)
+                    .event(
+                            StorageFormat.encode(new GenericEventMessage<>("row " + index), JSON)
+                                    .withTag(StorageFormat.IMPORTED_INDEX, Long.toString(index)))
+                    .send();
+        }
+        engine.appendEvents(new GenericEventMessage<>("new"));
 
-assertThat(payloadsAfter(2)).containsExactly("row 51", "row 52", "new");
-assertThat(payloadsAfter(50)).containsExactly("row 51", "row 52", "new");
-assertThat(payloadsAfter(52, 49L, 50L)).containsExactly("new");
-assertThat(payloadsAfter(52, 51L)).containsExactly("row 51", "row 52", "new");
-}
+        assertThat(payloadsAfter(2)).containsExactly("row 51", "row 52", "new");
+        assertThat(payloadsAfter(50)).containsExactly("row 51", "row 52", "new");
+        assertThat(payloadsAfter(52, 49L, 50L)).containsExactly("new");
+        assertThat(payloadsAfter(52, 51L)).containsExactly("row 51", "row 52", "new");
+    }
 
-@Test void aStreamUpcastsTheEventsOfOtherInstancesAndResumesFromAStoredToken() throws InterruptedException {
-EventStore store = new RidgelineEventStore(builder().upcasterChain(events -> events.filter(it -> it.getSequenceNumber().orElseThrow() != 0)).build());
-SerializedObject<String> stored;
-try (var stream = store.openStream(store.createHeadToken())) {
-assertThat(stream.hasNextAvailable()).isFalse();
-otherInstance.appendEvents(createEvent("a", 0, "dropped"), createEvent("a", 1, "first"), createEvent("a", 2, "second"));
-TrackedEventMessage<?> first = stream.nextAvailable();
-assertThat(first.getPayload()).isEqualTo("first");
-stored = JSON.serialize(first.trackingToken(), String.class);
-}
-try (var stream = store.openStream(JSON.deserialize(stored))) {
-assertThat(stream.nextAvailable().getPayload()).isEqualTo("second");
-assertThat(stream.hasNextAvailable()).isFalse();
-otherInstance.appendEvents(createEvent("a", 3, "third"));
-assertThat(stream.nextAvailable().getPayload()).isEqualTo("third");
-}
-}
+    @Test
+    void aStreamUpcastsTheEventsOfOtherInstancesAndResumesFromAStoredToken()
+            throws InterruptedException {
+        EventStore store =
+                new RidgelineEventStore(
+                        builder()
+                                .upcasterChain(events ->
+                                        events.filter(
+                                                it -> it.getSequenceNumber().orElseThrow() != 0))
+                                .build());
+        SerializedObject<String> stored;
+        try (var stream = store.openStream(store.createHeadToken())) {
+            assertThat(stream.hasNextAvailable()).isFalse();
+            otherInstance.appendEvents(
+                    createEvent("a", 0, "dropped"),
+                    createEvent("a", 1, "first"),
+                    createEvent("a", 2, "second"));
+            TrackedEventMessage<?> first = stream.nextAvailable();
+            assertThat(first.getPayload()).isEqualTo("first");
+            stored = JSON.serialize(first.trackingToken(), String.class);
+        }
+        try (var stream = store.openStream(JSON.deserialize(stored))) {
+            assertThat(stream.nextAvailable().getPayload()).isEqualTo("second");
+            assertThat(stream.hasNextAvailable()).isFalse();
+            otherInstance.appendEvents(createEvent("a", 3, "third"));
+            assertThat(stream.nextAvailable().getPayload()).isEqualTo("third");
+        }
+    }
 
-private List<Long> numbers(String aggregate, long first) { return engine.readEvents(aggregate, first).asStream().map(DomainEventMessage::getSequenceNumber).toList(); }
+    private List<Long> numbers(String aggregate, long first) {
+        return engine.readEvents(aggregate, first)
+                .asStream()
+                .map(DomainEventMessage::getSequenceNumber)
+                .toList();
+    }
 
-private List<String> payloadsAfter(long index, Long... gaps) { return engine.readEvents(GapAwareTrackingToken.newInstance(index, List.of(gaps)), false).map(it -> (String) it.getPayload()).toList(); }
+    private List<String> payloadsAfter(long index, Long... gaps) {
+        return engine.readEvents(GapAwareTrackingToken.newInstance(index, List.of(gaps)), false)
+                .map(it -> (String) it.getPayload())
+                .toList();
+    }
 }

@@ -4,7 +4,11 @@ import io.ridgeline.adapter.testing.CoordinatorKiller;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class Axon4KillIT extends OfficialSuite {
-@RegisterExtension static final CoordinatorKiller KILLER = new CoordinatorKiller(test -> ((OfficialSuite) test).context, "loadTrackedEvents");
+    @RegisterExtension
+    static final CoordinatorKiller KILLER =
+            new CoordinatorKiller(test -> ((OfficialSuite) test).context, "loadTrackedEvents");
 
-Axon4KillIT() { super(3); }
+    Axon4KillIT() {
+        super(3);
+    }
 }

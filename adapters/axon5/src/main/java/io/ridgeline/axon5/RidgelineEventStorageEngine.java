@@ -1,138 +1,212 @@
 package io.ridgeline.axon5;
 
-import java.util.function.Supplier;
-import java.util.SortedMap;
-import io.ridgeline.client.Append;
-import org.axonframework.messaging.eventhandling.processing.streaming.token.GlobalSequenceTrackingToken;
-import org.axonframework.eventsourcing.eventstore.GlobalIndexConsistencyMarker;
-import java.time.Instant;
-import org.axonframework.eventsourcing.eventstore.TaggedEventMessage;
-import org.axonframework.eventsourcing.eventstore.ConsistencyMarker;
-import java.util.concurrent.CompletableFuture;
-import org.axonframework.eventsourcing.eventstore.AppendCondition;
-import io.ridgeline.client.EventIterator;
-import org.axonframework.messaging.eventhandling.processing.streaming.token.WrappedToken;
-import org.axonframework.common.infra.ComponentDescriptor;
-import org.axonframework.messaging.eventhandling.conversion.EventConverter;
-import org.axonframework.messaging.eventhandling.EventMessage;
-import io.ridgeline.adapter.PagedRead;
-import org.axonframework.messaging.core.MessageStream;
-import org.axonframework.eventsourcing.eventstore.GlobalIndexPosition;
-import org.axonframework.messaging.core.unitofwork.ProcessingContext;
-import org.axonframework.messaging.eventstreaming.StreamingCondition;
-import io.ridgeline.client.RidgelineClient;
-import java.util.List;
-import io.ridgeline.adapter.SubscriptionBuffer;
-import org.axonframework.eventsourcing.eventstore.SourcingCondition;
-import io.ridgeline.client.Source;
 import io.ridgeline.adapter.Events;
-import org.axonframework.eventsourcing.eventstore.EventStorageEngine;
-import org.jspecify.annotations.Nullable;
-import java.util.TreeMap;
+import io.ridgeline.adapter.PagedRead;
+import io.ridgeline.adapter.SubscriptionBuffer;
+import io.ridgeline.client.Append;
+import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.Position;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.axonframework.common.infra.ComponentDescriptor;
+import org.axonframework.eventsourcing.eventstore.AppendCondition;
+import org.axonframework.eventsourcing.eventstore.ConsistencyMarker;
+import org.axonframework.eventsourcing.eventstore.EventStorageEngine;
+import org.axonframework.eventsourcing.eventstore.GlobalIndexConsistencyMarker;
+import org.axonframework.eventsourcing.eventstore.GlobalIndexPosition;
+import org.axonframework.eventsourcing.eventstore.SourcingCondition;
+import org.axonframework.eventsourcing.eventstore.TaggedEventMessage;
+import org.axonframework.messaging.core.MessageStream;
+import org.axonframework.messaging.core.unitofwork.ProcessingContext;
+import org.axonframework.messaging.eventhandling.EventMessage;
+import org.axonframework.messaging.eventhandling.conversion.EventConverter;
+import org.axonframework.messaging.eventhandling.processing.streaming.token.GlobalSequenceTrackingToken;
 import org.axonframework.messaging.eventhandling.processing.streaming.token.TrackingToken;
+import org.axonframework.messaging.eventhandling.processing.streaming.token.WrappedToken;
+import org.axonframework.messaging.eventstreaming.StreamingCondition;
+import org.jspecify.annotations.Nullable;
 
-/// Stores the events of an Axon application under one partition key, its *context*. The server checks each append condition in the step that orders the write.
+/// Stores the events of an Axon application under one partition key, its *context*. The server
+/// checks each append condition in the step that orders the write.
 ///
-/// Like Axon's JPA engine, it works on the calling thread, so a unit of work stays on the thread of its database transaction: commits, sourcing and token requests block, and return completed futures. Only [#stream] is asynchronous. Reads are linearizable. Tokens and markers hold the next sequence of the partition. Thread-safe.
+/// Like Axon's JPA engine, it works on the calling thread, so a unit of work stays on the thread of
+/// its database transaction: commits, sourcing and token requests block, and return completed
+/// futures. Only [#stream] is asynchronous. Reads are linearizable. Tokens and markers hold the
+/// next sequence of the partition. Thread-safe.
 ///
-/// A commit fails with [AppendEventsTransactionRejectedException] if its condition does not hold. Otherwise it fails with a [RidgelineException], whose outcome tells whether the events may have been stored.
+/// A commit fails with [AppendEventsTransactionRejectedException] if its condition does not hold.
+/// Otherwise it fails with a [RidgelineException], whose outcome tells whether the events may have
+/// been stored.
 ///
 /// The methods without a [ProcessingContext] are those of Axon 5.1. Only 5.0.1 is tested.
 public final class RidgelineEventStorageEngine implements EventStorageEngine {
-private final RidgelineClient client;
-private final String context;
-private final EventConverter converter;
+    private final RidgelineClient client;
+    private final String context;
+    private final EventConverter converter;
 
-/// Supplies the cluster, partition and history, which Axon's markers have no room for.
-private volatile @Nullable Position lastSourced;
+    /// Supplies the cluster, partition and history, which Axon's markers have no room for.
+    private volatile @Nullable Position lastSourced;
 
-/// Creates an engine without contacting a server.
-///
-/// @param client the caller closes it after Axon has shut down
-/// @param context the partition key of all events, such as the name of the bounded context
-/// @param converter converts payloads to bytes
-public RidgelineEventStorageEngine(RidgelineClient client, String context, EventConverter converter) {
-if (context.isEmpty()) { throw new IllegalArgumentException("the context must not be empty"); }
-this.client = client; this.context = context; this.converter = converter;
-}
+    /// Creates an engine without contacting a server.
+    ///
+    /// @param client the caller closes it after Axon has shut down
+    /// @param context the partition key of all events, such as the name of the bounded context
+    /// @param converter converts payloads to bytes
+    public RidgelineEventStorageEngine(
+            RidgelineClient client, String context, EventConverter converter) {
+        if (context.isEmpty()) {
+            throw new IllegalArgumentException("the context must not be empty");
+        }
+        this.client = client;
+        this.context = context;
+        this.converter = converter;
+    }
 
-@Override public CompletableFuture<AppendTransaction<?>> appendEvents(AppendCondition condition, @Nullable ProcessingContext processing, List<TaggedEventMessage<?>> events) {
-return resultOf(() -> {
-Append append = client.append(context);
-events.forEach(event -> append.event(StorageFormat.encode(event, converter)));
-ConsistencyMarker marker = condition.consistencyMarker();
-if (!marker.equals(ConsistencyMarker.INFINITY)) { append.expectNone(StorageFormat.query(condition.criteria()), positionOf(marker)); }
-return new Transaction(append);
-});
-}
+    @Override
+    public CompletableFuture<AppendTransaction<?>> appendEvents(
+            AppendCondition condition,
+            @Nullable ProcessingContext processing,
+            List<TaggedEventMessage<?>> events) {
+        return resultOf(() -> {
+            Append append = client.append(context);
+            events.forEach(event -> append.event(StorageFormat.encode(event, converter)));
+            ConsistencyMarker marker = condition.consistencyMarker();
+            if (!marker.equals(ConsistencyMarker.INFINITY)) {
+                append.expectNone(StorageFormat.query(condition.criteria()), positionOf(marker));
+            }
+            return new Transaction(append);
+        });
+    }
 
-private ConsistencyMarker markerAt(Position position) {
-lastSourced = position;
-return new GlobalIndexConsistencyMarker(Events.nextSequence(position));
-}
+    private ConsistencyMarker markerAt(Position position) {
+        lastSourced = position;
+        return new GlobalIndexConsistencyMarker(Events.nextSequence(position));
+    }
 
-private Position positionOf(ConsistencyMarker marker) {
-long next = GlobalIndexConsistencyMarker.position(marker);
-if (next <= 0) { return Position.START; }
-Position known = lastSourced;
-if (known == null || known.partitions().isEmpty()) { known = client.end(Source.key(context)); }
-SortedMap<Integer, Position.Place> places = new TreeMap<>(known.partitions());
-places.replaceAll((partition, place) -> new Position.Place(place.history(), next - 1));
-return new Position(known.cluster(), places);
-}
+    private Position positionOf(ConsistencyMarker marker) {
+        long next = GlobalIndexConsistencyMarker.position(marker);
+        if (next <= 0) {
+            return Position.START;
+        }
+        Position known = lastSourced;
+        if (known == null || known.partitions().isEmpty()) {
+            known = client.end(Source.key(context));
+        }
+        SortedMap<Integer, Position.Place> places = new TreeMap<>(known.partitions());
+        places.replaceAll((partition, place) -> new Position.Place(place.history(), next - 1));
+        return new Position(known.cluster(), places);
+    }
 
-/// {@return the existing events that match, followed by an entry with the consistency marker}
-public MessageStream<EventMessage> source(SourcingCondition condition) {
-return new SourcedStream(PagedRead.ofKey(client, context, StorageFormat.query(condition.criteria()), GlobalIndexPosition.toIndex(condition.start())), this::markerAt);
-}
+    /// {@return the existing events that match, followed by an entry with the consistency marker}
+    public MessageStream<EventMessage> source(SourcingCondition condition) {
+        return new SourcedStream(
+                PagedRead.ofKey(
+                        client,
+                        context,
+                        StorageFormat.query(condition.criteria()),
+                        GlobalIndexPosition.toIndex(condition.start())),
+                this::markerAt);
+    }
 
-@Override public MessageStream<EventMessage> source(SourcingCondition condition, @Nullable ProcessingContext processing) { return source(condition); }
+    @Override
+    public MessageStream<EventMessage> source(
+            SourcingCondition condition, @Nullable ProcessingContext processing) {
+        return source(condition);
+    }
 
-/// {@return the existing and future events that match} The stream occupies a thread until it is closed.
-public MessageStream<EventMessage> stream(StreamingCondition condition) {
-return new SubscribedStream(new SubscriptionBuffer(client.subscribe(Source.key(context)).matching(StorageFormat.query(condition.criteria())).from(firstSequence(condition.position())).name("axon")));
-}
+    /// {@return the existing and future events that match} The stream occupies a thread until it is
+    /// closed.
+    public MessageStream<EventMessage> stream(StreamingCondition condition) {
+        return new SubscribedStream(
+                new SubscriptionBuffer(
+                        client.subscribe(Source.key(context))
+                                .matching(StorageFormat.query(condition.criteria()))
+                                .from(firstSequence(condition.position()))
+                                .name("axon")));
+    }
 
-@Override public MessageStream<EventMessage> stream(StreamingCondition condition, @Nullable ProcessingContext processing) { return stream(condition); }
+    @Override
+    public MessageStream<EventMessage> stream(
+            StreamingCondition condition, @Nullable ProcessingContext processing) {
+        return stream(condition);
+    }
 
-private long firstSequence(@Nullable TrackingToken wrapped) {
-TrackingToken token = WrappedToken.unwrapLowerBound(wrapped);
-if (token == null || token.equals(TrackingToken.FIRST)) { return 0; }
-if (token.equals(TrackingToken.LATEST)) { return Events.nextSequence(client.end(Source.key(context))); }
-if (token instanceof GlobalSequenceTrackingToken own) { return Math.max(0, own.getGlobalIndex()); }
-throw new IllegalArgumentException("expected a GlobalSequenceTrackingToken, but got " + token + ": delete the processor's tokens from another event store");
-}
+    private long firstSequence(@Nullable TrackingToken wrapped) {
+        TrackingToken token = WrappedToken.unwrapLowerBound(wrapped);
+        if (token == null || token.equals(TrackingToken.FIRST)) {
+            return 0;
+        }
+        if (token.equals(TrackingToken.LATEST)) {
+            return Events.nextSequence(client.end(Source.key(context)));
+        }
+        if (token instanceof GlobalSequenceTrackingToken own) {
+            return Math.max(0, own.getGlobalIndex());
+        }
+        throw new IllegalArgumentException(
+                "expected a GlobalSequenceTrackingToken, but got "
+                        + token
+                        + ": delete the processor's tokens from another event store");
+    }
 
-/// {@return the token before the first event}
-public CompletableFuture<TrackingToken> firstToken() {
-return resultOf(() -> {
-try (EventIterator events = client.read(Source.key(context)).limit(1).linearizable().iterator()) {
-return events.hasNext() ? new GlobalSequenceTrackingToken(events.next().sequence()) : tokenOf(events.position());
-}
-});
-}
+    /// {@return the token before the first event}
+    public CompletableFuture<TrackingToken> firstToken() {
+        return resultOf(() -> {
+            try (EventIterator events =
+                    client.read(Source.key(context)).limit(1).linearizable().iterator()) {
+                return events.hasNext()
+                        ? new GlobalSequenceTrackingToken(events.next().sequence())
+                        : tokenOf(events.position());
+            }
+        });
+    }
 
-@Override public CompletableFuture<TrackingToken> firstToken(@Nullable ProcessingContext processing) { return firstToken(); }
+    @Override
+    public CompletableFuture<TrackingToken> firstToken(@Nullable ProcessingContext processing) {
+        return firstToken();
+    }
 
-/// {@return the token after the last event}
-public CompletableFuture<TrackingToken> latestToken() { return resultOf(() -> tokenOf(client.end(Source.key(context)))); }
+    /// {@return the token after the last event}
+    public CompletableFuture<TrackingToken> latestToken() {
+        return resultOf(() -> tokenOf(client.end(Source.key(context))));
+    }
 
-@Override public CompletableFuture<TrackingToken> latestToken(@Nullable ProcessingContext processing) { return latestToken(); }
+    @Override
+    public CompletableFuture<TrackingToken> latestToken(@Nullable ProcessingContext processing) {
+        return latestToken();
+    }
 
-/// {@return the token before the first event at or after a time; the latest if there is none}
-public CompletableFuture<TrackingToken> tokenAt(Instant time) { return resultOf(() -> tokenOf(client.positionAt(Source.key(context), time))); }
+    /// {@return the token before the first event at or after a time; the latest if there is none}
+    public CompletableFuture<TrackingToken> tokenAt(Instant time) {
+        return resultOf(() -> tokenOf(client.positionAt(Source.key(context), time)));
+    }
 
-@Override public CompletableFuture<TrackingToken> tokenAt(Instant time, @Nullable ProcessingContext processing) { return tokenAt(time); }
+    @Override
+    public CompletableFuture<TrackingToken> tokenAt(
+            Instant time, @Nullable ProcessingContext processing) {
+        return tokenAt(time);
+    }
 
-@Override public void describeTo(ComponentDescriptor descriptor) {
-descriptor.describeProperty("context", context);
-descriptor.describeProperty("converter", converter);
-}
+    @Override
+    public void describeTo(ComponentDescriptor descriptor) {
+        descriptor.describeProperty("context", context);
+        descriptor.describeProperty("converter", converter);
+    }
 
-private static TrackingToken tokenOf(Position position) { return new GlobalSequenceTrackingToken(Events.nextSequence(position)); }
+    private static TrackingToken tokenOf(Position position) {
+        return new GlobalSequenceTrackingToken(Events.nextSequence(position));
+    }
 
-private static <T> CompletableFuture<T> resultOf(Supplier<T> call) {
-try { return CompletableFuture.completedFuture(call.get()); } catch (RuntimeException e) { return CompletableFuture.failedFuture(e); }
-}
+    private static <T> CompletableFuture<T> resultOf(Supplier<T> call) {
+        try {
+            return CompletableFuture.completedFuture(call.get());
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
 }

@@ -1,20 +1,34 @@
 package io.ridgeline.axon5;
 
 import io.ridgeline.adapter.SubscriptionBuffer;
-import org.axonframework.messaging.eventhandling.EventMessage;
 import java.util.Optional;
+import org.axonframework.messaging.eventhandling.EventMessage;
 
 /// The endless stream of an event processor. It never blocks.
 final class SubscribedStream extends EntryStream {
-private final SubscriptionBuffer buffer;
+    private final SubscriptionBuffer buffer;
 
-SubscribedStream(SubscriptionBuffer buffer) { this.buffer = buffer; }
+    SubscribedStream(SubscriptionBuffer buffer) {
+        this.buffer = buffer;
+    }
 
-@Override Optional<Entry<EventMessage>> fetch() { return buffer.poll().map(StorageFormat::decode); }
+    @Override
+    Optional<Entry<EventMessage>> fetch() {
+        return buffer.poll().map(StorageFormat::decode);
+    }
 
-@Override public void setCallback(Runnable callback) {
-buffer.onChange(() -> { if (hasNextAvailable() || isCompleted()) { callback.run(); } });
-}
+    @Override
+    public void setCallback(Runnable callback) {
+        buffer.onChange(() -> {
+            if (hasNextAvailable() || isCompleted()) {
+                callback.run();
+            }
+        });
+    }
 
-@Override public synchronized void close() { super.close(); buffer.close(); }
+    @Override
+    public synchronized void close() {
+        super.close();
+        buffer.close();
+    }
 }

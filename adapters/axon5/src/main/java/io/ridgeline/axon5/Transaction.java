@@ -1,43 +1,71 @@
 package io.ridgeline.axon5;
 
-import io.ridgeline.client.QueryConflictException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.ridgeline.client.Append;
-import io.ridgeline.client.RidgelineException;
-import org.axonframework.messaging.core.unitofwork.ProcessingContext;
 import io.ridgeline.adapter.Appends;
-import org.axonframework.eventsourcing.eventstore.GlobalIndexConsistencyMarker;
-import org.axonframework.eventsourcing.eventstore.ConsistencyMarker;
-import java.util.concurrent.CompletableFuture;
-import org.axonframework.eventsourcing.eventstore.EventStorageEngine;
-import org.jspecify.annotations.Nullable;
+import io.ridgeline.client.Append;
 import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.QueryConflictException;
+import io.ridgeline.client.RidgelineException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.axonframework.eventsourcing.eventstore.AppendEventsTransactionRejectedException;
+import org.axonframework.eventsourcing.eventstore.ConsistencyMarker;
+import org.axonframework.eventsourcing.eventstore.EventStorageEngine;
+import org.axonframework.eventsourcing.eventstore.GlobalIndexConsistencyMarker;
+import org.axonframework.messaging.core.unitofwork.ProcessingContext;
+import org.jspecify.annotations.Nullable;
 
-/// An append that is sent when its unit of work commits. The methods without a [ProcessingContext] are those of Axon 5.1. The result type is `Object`, since the compiler cannot generate a bridge method for that version.
+/// An append that is sent when its unit of work commits. The methods without a [ProcessingContext]
+/// are those of Axon 5.1. The result type is `Object`, since the compiler cannot generate a bridge
+/// method for that version.
 final class Transaction implements EventStorageEngine.AppendTransaction<Object> {
-private final Append append;
-private final AtomicBoolean finished = new AtomicBoolean();
+    private final Append append;
+    private final AtomicBoolean finished = new AtomicBoolean();
 
-Transaction(Append append) { this.append = append; }
+    Transaction(Append append) {
+        this.append = append;
+    }
 
-public CompletableFuture<Object> commit() {
-if (finished.getAndSet(true)) { return CompletableFuture.failedFuture(new IllegalStateException("already committed or rolled back")); }
-if (append.events().isEmpty()) { return CompletableFuture.completedFuture(ConsistencyMarker.ORIGIN); }
-try { return CompletableFuture.completedFuture(new GlobalIndexConsistencyMarker(Appends.send(append).lastSequence() + 1)); } catch (RidgelineException e) {
-// In both cases, the remedy is to source again and to decide anew.
-boolean isRejected = e instanceof QueryConflictException || e.code() == ErrorCode.CONDITION_TOO_WIDE;
-return CompletableFuture.failedFuture(isRejected ? new AppendEventsTransactionRejectedException(e.getMessage()) : e);
-}
-}
+    public CompletableFuture<Object> commit() {
+        if (finished.getAndSet(true)) {
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException("already committed or rolled back"));
+        }
+        if (append.events().isEmpty()) {
+            return CompletableFuture.completedFuture(ConsistencyMarker.ORIGIN);
+        }
+        try {
+            return CompletableFuture.completedFuture(
+                    new GlobalIndexConsistencyMarker(Appends.send(append).lastSequence() + 1));
+        } catch (RidgelineException e) {
+            // In both cases, the remedy is to source again and to decide anew.
+            boolean isRejected =
+                    e instanceof QueryConflictException || e.code() == ErrorCode.CONDITION_TOO_WIDE;
+            return CompletableFuture.failedFuture(
+                    isRejected ? new AppendEventsTransactionRejectedException(e.getMessage()) : e);
+        }
+    }
 
-@Override public CompletableFuture<Object> commit(@Nullable ProcessingContext context) { return commit(); }
+    @Override
+    public CompletableFuture<Object> commit(@Nullable ProcessingContext context) {
+        return commit();
+    }
 
-public void rollback() { finished.set(true); }
+    public void rollback() {
+        finished.set(true);
+    }
 
-@Override public void rollback(@Nullable ProcessingContext context) { rollback(); }
+    @Override
+    public void rollback(@Nullable ProcessingContext context) {
+        rollback();
+    }
 
-public CompletableFuture<ConsistencyMarker> afterCommit(Object marker) { return CompletableFuture.completedFuture((ConsistencyMarker) marker); }
+    public CompletableFuture<ConsistencyMarker> afterCommit(Object marker) {
+        return CompletableFuture.completedFuture((ConsistencyMarker) marker);
+    }
 
-@Override public CompletableFuture<ConsistencyMarker> afterCommit(Object marker, @Nullable ProcessingContext context) { return afterCommit(marker); }
+    @Override
+    public CompletableFuture<ConsistencyMarker> afterCommit(
+            Object marker, @Nullable ProcessingContext context) {
+        return afterCommit(marker);
+    }
 }

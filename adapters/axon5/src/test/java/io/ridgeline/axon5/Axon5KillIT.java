@@ -4,7 +4,13 @@ import io.ridgeline.adapter.testing.CoordinatorKiller;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class Axon5KillIT extends OfficialSuite {
-@RegisterExtension static final CoordinatorKiller KILLER = new CoordinatorKiller(test -> ((OfficialSuite) test).context, "transactionRejectedWhenConcurrentlyCreatedTransactionIsCommittedFirst");
+    @RegisterExtension
+    static final CoordinatorKiller KILLER =
+            new CoordinatorKiller(
+                    test -> ((OfficialSuite) test).context,
+                    "transactionRejectedWhenConcurrentlyCreatedTransactionIsCommittedFirst");
 
-Axon5KillIT() { super(3); }
+    Axon5KillIT() {
+        super(3);
+    }
 }

@@ -1,54 +1,88 @@
 package io.ridgeline.pekko;
 
-import org.apache.pekko.persistence.PersistentRepr;
-import java.util.Map;
 import com.typesafe.config.Config;
-import org.apache.pekko.actor.ActorSystem;
-import java.time.Instant;
 import io.ridgeline.client.EventData;
-import io.ridgeline.client.Source;
-import org.apache.pekko.actor.ActorRef;
-import java.util.Set;
 import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.Source;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.Tagged;
-
 import scala.jdk.javaapi.CollectionConverters;
 
-/// The layout of a journal: one partition key, and a stream for each persistence id. The version of an event is its sequence number minus 1, so the highest number survives any deletion.
+/// The layout of a journal: one partition key, and a stream for each persistence id. The version of
+/// an event is its sequence number minus 1, so the highest number survives any deletion.
 final class JournalFormat {
-static final String TAG = "pekko-tag";
+    static final String TAG = "pekko-tag";
 
-/// The type of a placeholder for a sequence number that a rejected event has used up.
-static final String GAP = "pekko-gap";
-private static final String WRITER = "writer";
-private static final String ADAPTER_MANIFEST = "adapter-manifest";
+    /// The type of a placeholder for a sequence number that a rejected event has used up.
+    static final String GAP = "pekko-gap";
 
-private final String key;
-private final PayloadFormat payloads;
+    private static final String WRITER = "writer";
+    private static final String ADAPTER_MANIFEST = "adapter-manifest";
 
-JournalFormat(ActorSystem system, Config journal) { key = journal.getString("context"); payloads = new PayloadFormat(system); }
+    private final String key;
+    private final PayloadFormat payloads;
 
-String key() { return key; }
+    JournalFormat(ActorSystem system, Config journal) {
+        key = journal.getString("context");
+        payloads = new PayloadFormat(system);
+    }
 
-String stream(String persistenceId) { return key + "/" + persistenceId; }
+    String key() {
+        return key;
+    }
 
-Source source(String persistenceId) { return Source.stream(stream(persistenceId), key); }
+    String stream(String persistenceId) {
+        return key + "/" + persistenceId;
+    }
 
-static long sequenceNr(RecordedEvent event) { return event.version() + 1; }
+    Source source(String persistenceId) {
+        return Source.stream(stream(persistenceId), key);
+    }
 
-static boolean hasPayload(RecordedEvent event) { return !event.isSkipped() && !event.type().equals(GAP); }
+    static long sequenceNr(RecordedEvent event) {
+        return event.version() + 1;
+    }
 
-EventData encode(PersistentRepr message) {
-Tagged tagged = message.payload() instanceof Tagged given ? given : new Tagged(message.payload(), Set.of());
-EventData event = payloads.encode(tagged.payload(), message.metadata(), Map.of(WRITER, message.writerUuid(), ADAPTER_MANIFEST, message.manifest()));
-for (String tag : CollectionConverters.asJava(tagged.tags())) { event = event.withTag(TAG, tag); }
-return message.timestamp() == 0 ? event : event.withCreated(Instant.ofEpochMilli(message.timestamp()));
-}
+    static boolean hasPayload(RecordedEvent event) {
+        return !event.isSkipped() && !event.type().equals(GAP);
+    }
 
-PersistentRepr decode(RecordedEvent event) {
-PayloadFormat.Decoded stored = payloads.decode(event);
-PersistentRepr message = PersistentRepr.apply(stored.payload(), sequenceNr(event), event.stream().substring(key.length() + 1), stored.text(ADAPTER_MANIFEST), false, ActorRef.noSender(), stored.text(WRITER)).withTimestamp(event.created().toEpochMilli());
-var meta = stored.meta();
-return meta.isDefined() ? message.withMetadata(meta.get()) : message;
-}
+    EventData encode(PersistentRepr message) {
+        Tagged tagged =
+                message.payload() instanceof Tagged given
+                        ? given
+                        : new Tagged(message.payload(), Set.of());
+        EventData event =
+                payloads.encode(
+                        tagged.payload(),
+                        message.metadata(),
+                        Map.of(WRITER, message.writerUuid(), ADAPTER_MANIFEST, message.manifest()));
+        for (String tag : CollectionConverters.asJava(tagged.tags())) {
+            event = event.withTag(TAG, tag);
+        }
+        return message.timestamp() == 0
+                ? event
+                : event.withCreated(Instant.ofEpochMilli(message.timestamp()));
+    }
+
+    PersistentRepr decode(RecordedEvent event) {
+        PayloadFormat.Decoded stored = payloads.decode(event);
+        PersistentRepr message =
+                PersistentRepr.apply(
+                                stored.payload(),
+                                sequenceNr(event),
+                                event.stream().substring(key.length() + 1),
+                                stored.text(ADAPTER_MANIFEST),
+                                false,
+                                ActorRef.noSender(),
+                                stored.text(WRITER))
+                        .withTimestamp(event.created().toEpochMilli());
+        var meta = stored.meta();
+        return meta.isDefined() ? message.withMetadata(meta.get()) : message;
+    }
 }

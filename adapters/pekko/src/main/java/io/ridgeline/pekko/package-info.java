@@ -1,4 +1,5 @@
-/// A journal, a snapshot store and queries for Pekko Persistence. `reference.conf` describes their settings.
+/// A journal, a snapshot store and queries for Pekko Persistence. `reference.conf` describes their
+/// settings.
 @NullMarked
 package io.ridgeline.pekko;
 

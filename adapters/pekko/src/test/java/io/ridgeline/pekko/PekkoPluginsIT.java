@@ -1,114 +1,163 @@
 package io.ridgeline.pekko;
 
-import java.util.stream.Sink;
-import com.typesafe.config.ConfigFactory;
-import org.apache.pekko.persistence.query.Offset;
-import org.apache.pekko.persistence.Persistence;
-import org.apache.pekko.persistence.query.PersistenceQuery;
-import org.apache.pekko.persistence.AbstractPersistentActor;
-import org.apache.pekko.persistence.query.EventEnvelope;
-import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.japi.Procedure;
-import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.persistence.SnapshotMetadata;
-import io.ridgeline.client.VersionConflictException;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
-import org.apache.pekko.persistence.journal.Tagged;
-import org.apache.pekko.persistence.SnapshotProtocol;
-import io.ridgeline.adapter.testing.TestCluster;
-import org.apache.pekko.actor.ActorSystem;
-import java.util.List;
-import org.apache.pekko.NotUsed;
-import java.util.Set;
-import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.actor.Props;
-import org.junit.jupiter.api.Test;
-import org.apache.pekko.pattern.Patterns;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
+import io.ridgeline.adapter.testing.TestCluster;
+import io.ridgeline.client.VersionConflictException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Sink;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.japi.Procedure;
+import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.persistence.AbstractPersistentActor;
+import org.apache.pekko.persistence.Persistence;
+import org.apache.pekko.persistence.SnapshotMetadata;
+import org.apache.pekko.persistence.SnapshotProtocol;
+import org.apache.pekko.persistence.journal.Tagged;
+import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// The queries, and behaviour of the journal that the official suite does not cover.
 @Timeout(120)
 class PekkoPluginsIT {
-private final TestCluster cluster = TestCluster.ofSize(1);
-private final String context = TestCluster.newContext();
-private final ActorSystem system = ActorSystem.create("test", PekkoSuitesIT.settings(cluster, context));
-private final RidgelineReadJournal queries = PersistenceQuery.get(system).getReadJournalFor(RidgelineReadJournal.class, RidgelineReadJournal.IDENTIFIER);
+    private final TestCluster cluster = TestCluster.ofSize(1);
+    private final String context = TestCluster.newContext();
+    private final ActorSystem system =
+            ActorSystem.create("test", PekkoSuitesIT.settings(cluster, context));
+    private final RidgelineReadJournal queries =
+            PersistenceQuery.get(system)
+                    .getReadJournalFor(RidgelineReadJournal.class, RidgelineReadJournal.IDENTIFIER);
 
-/// Persists each message, and answers with its sequence number or with the failure.
-static final class Writer extends AbstractPersistentActor {
-private final String id;
+    /// Persists each message, and answers with its sequence number or with the failure.
+    static final class Writer extends AbstractPersistentActor {
+        private final String id;
 
-Writer(String id) { this.id = id; }
+        Writer(String id) {
+            this.id = id;
+        }
 
-@Override public String persistenceId() { return id; }
+        @Override
+        public String persistenceId() {
+            return id;
+        }
 
-@Override public Receive createReceiveRecover() { return receiveBuilder().matchAny(event -> {}).build(); }
+        @Override
+        public Receive createReceiveRecover() {
+            return receiveBuilder().matchAny(event -> {}).build();
+        }
 
-@Override public Receive createReceive() {
-return receiveBuilder().matchAny(message -> persist(message, (Procedure<Object>) event -> getSender().tell(lastSequenceNr(), getSelf()))).build();
-}
+        @Override
+        public Receive createReceive() {
+            return receiveBuilder()
+                    .matchAny(message ->
+                            persist(
+                                    message,
+                                    (Procedure<Object>)
+                                            event -> getSender().tell(lastSequenceNr(), getSelf())))
+                    .build();
+        }
 
-@Override public void onPersistRejected(Throwable cause, Object event, long number) { getSender().tell("rejected", getSelf()); }
+        @Override
+        public void onPersistRejected(Throwable cause, Object event, long number) {
+            getSender().tell("rejected", getSelf());
+        }
 
-@Override public void onPersistFailure(Throwable cause, Object event, long number) { getSender().tell(cause, getSelf()); }
-}
+        @Override
+        public void onPersistFailure(Throwable cause, Object event, long number) {
+            getSender().tell(cause, getSelf());
+        }
+    }
 
-@AfterEach void stop() { system.terminate(); system.getWhenTerminated().toCompletableFuture().join(); }
+    @AfterEach
+    void stop() {
+        system.terminate();
+        system.getWhenTerminated().toCompletableFuture().join();
+    }
 
-@Test void anOutdatedWriterFails() {
-ActorRef outdated = writer("a");
-ask(outdated, "first");
-assertThat(ask(writer("a"), "second")).isEqualTo(2L);
-assertThat(ask(outdated, "lost")).isInstanceOf(VersionConflictException.class);
-}
+    @Test
+    void anOutdatedWriterFails() {
+        ActorRef outdated = writer("a");
+        ask(outdated, "first");
+        assertThat(ask(writer("a"), "second")).isEqualTo(2L);
+        assertThat(ask(outdated, "lost")).isInstanceOf(VersionConflictException.class);
+    }
 
-@Test void aRejectedEventLeavesAGap() throws Exception {
-ActorRef writer = writer("a");
-ask(writer, "first");
-assertThat(ask(writer, new Object())).isEqualTo("rejected");
-ask(writer, "third");
-assertThat(ask(writer("a"), "fourth")).isEqualTo(4L);
-assertThat(collect(queries.currentEventsByPersistenceId("a", 0, Long.MAX_VALUE)).get()).extracting(EventEnvelope::sequenceNr).containsExactly(1L, 3L, 4L);
-}
+    @Test
+    void aRejectedEventLeavesAGap() throws Exception {
+        ActorRef writer = writer("a");
+        ask(writer, "first");
+        assertThat(ask(writer, new Object())).isEqualTo("rejected");
+        ask(writer, "third");
+        assertThat(ask(writer("a"), "fourth")).isEqualTo(4L);
+        assertThat(collect(queries.currentEventsByPersistenceId("a", 0, Long.MAX_VALUE)).get())
+                .extracting(EventEnvelope::sequenceNr)
+                .containsExactly(1L, 3L, 4L);
+    }
 
-@Test void aLiveQueryByIdKeepsItsBounds() throws Exception {
-var live = collect(queries.eventsByPersistenceId("a", 2, 3));
-ActorRef writer = writer("a");
-List.of("1", "2", "3", "4").forEach(event -> ask(writer, event));
-assertThat(live.get()).extracting(EventEnvelope::event).containsExactly("2", "3");
-assertThat(collect(queries.eventsByPersistenceId("a", 2, 3)).get()).isEqualTo(live.get());
-}
+    @Test
+    void aLiveQueryByIdKeepsItsBounds() throws Exception {
+        var live = collect(queries.eventsByPersistenceId("a", 2, 3));
+        ActorRef writer = writer("a");
+        List.of("1", "2", "3", "4").forEach(event -> ask(writer, event));
+        assertThat(live.get()).extracting(EventEnvelope::event).containsExactly("2", "3");
+        assertThat(collect(queries.eventsByPersistenceId("a", 2, 3)).get()).isEqualTo(live.get());
+    }
 
-@Test void aQueryByTagContinuesAfterItsOffset() throws Exception {
-ask(writer("a"), new Tagged("1", Set.of("red", "blue")));
-ask(writer("b"), new Tagged("2", Set.of("red")));
-ask(writer("c"), new Tagged("3", Set.of("blue")));
-List<EventEnvelope> red = collect(queries.currentEventsByTag("red", Offset.noOffset())).get();
-assertThat(red).extracting(EventEnvelope::persistenceId).containsExactly("a", "b");
+    @Test
+    void aQueryByTagContinuesAfterItsOffset() throws Exception {
+        ask(writer("a"), new Tagged("1", Set.of("red", "blue")));
+        ask(writer("b"), new Tagged("2", Set.of("red")));
+        ask(writer("c"), new Tagged("3", Set.of("blue")));
+        List<EventEnvelope> red =
+                collect(queries.currentEventsByTag("red", Offset.noOffset())).get();
+        assertThat(red).extracting(EventEnvelope::persistenceId).containsExactly("a", "b");
 
-RidgelineScalaReadJournal forScala = PersistenceQuery.get(system).readJournalFor(RidgelineReadJournal.IDENTIFIER);
-var live = collect(Source.fromGraph(forScala.eventsByTag("red", red.get(0).offset())).take(2));
-ask(writer("a"), new Tagged("4", Set.of("red")));
-assertThat(live.get()).extracting(EventEnvelope::event).containsExactly("2", "4");
-}
+        RidgelineScalaReadJournal forScala =
+                PersistenceQuery.get(system).readJournalFor(RidgelineReadJournal.IDENTIFIER);
+        var live =
+                collect(Source.fromGraph(forScala.eventsByTag("red", red.get(0).offset())).take(2));
+        ask(writer("a"), new Tagged("4", Set.of("red")));
+        assertThat(live.get()).extracting(EventEnvelope::event).containsExactly("2", "4");
+    }
 
-@Test void deletedSnapshotsAreTrimmedUpToTheOldestRemainingOne() {
-ActorRef store = Persistence.get(system).snapshotStoreFor("", ConfigFactory.empty());
-for (int number = 1; number <= 3; number++) { ask(store, new SnapshotProtocol.SaveSnapshot(SnapshotMetadata.apply("a", number), "state")); }
-String stream = context + "-snapshots/a";
+    @Test
+    void deletedSnapshotsAreTrimmedUpToTheOldestRemainingOne() {
+        ActorRef store = Persistence.get(system).snapshotStoreFor("", ConfigFactory.empty());
+        for (int number = 1; number <= 3; number++) {
+            ask(
+                    store,
+                    new SnapshotProtocol.SaveSnapshot(
+                            SnapshotMetadata.apply("a", number), "state"));
+        }
+        String stream = context + "-snapshots/a";
 
-ask(store, new SnapshotProtocol.DeleteSnapshot(SnapshotMetadata.apply("a", 2)));
-assertThat(cluster.client().range(stream, stream).firstVersion()).isZero();
-ask(store, new SnapshotProtocol.DeleteSnapshot(SnapshotMetadata.apply("a", 1)));
-assertThat(cluster.client().range(stream, stream).firstVersion()).isEqualTo(2);
-}
+        ask(store, new SnapshotProtocol.DeleteSnapshot(SnapshotMetadata.apply("a", 2)));
+        assertThat(cluster.client().range(stream, stream).firstVersion()).isZero();
+        ask(store, new SnapshotProtocol.DeleteSnapshot(SnapshotMetadata.apply("a", 1)));
+        assertThat(cluster.client().range(stream, stream).firstVersion()).isEqualTo(2);
+    }
 
-private ActorRef writer(String id) { return system.actorOf(Props.create(Writer.class, () -> new Writer(id))); }
+    private ActorRef writer(String id) {
+        return system.actorOf(Props.create(Writer.class, () -> new Writer(id)));
+    }
 
-private static Object ask(ActorRef actor, Object message) { return Patterns.ask(actor, message, TestCluster.PATIENCE).toCompletableFuture().join(); }
+    private static Object ask(ActorRef actor, Object message) {
+        return Patterns.ask(actor, message, TestCluster.PATIENCE).toCompletableFuture().join();
+    }
 
-private CompletableFuture<List<EventEnvelope>> collect(Source<EventEnvelope, NotUsed> query) { return query.runWith(Sink.seq(), system).toCompletableFuture(); }
+    private CompletableFuture<List<EventEnvelope>> collect(Source<EventEnvelope, NotUsed> query) {
+        return query.runWith(Sink.seq(), system).toCompletableFuture();
+    }
 }

@@ -1,47 +1,76 @@
 package io.ridgeline.spring;
 
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import java.util.Optional;
-import org.springframework.context.annotation.Bean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import io.ridgeline.adapter.ClientSettings;
 import io.ridgeline.adapter.local.LocalRidgeline;
 import io.ridgeline.client.RidgelineClient;
-import org.springframework.boot.autoconfigure.AutoConfiguration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import io.ridgeline.adapter.ClientSettings;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
 
-/// Provides a [RidgelineClient], unless the application has its own. With `ridgeline.local.enabled`, it also starts a node, which ends with the application context.
+/// Provides a [RidgelineClient], unless the application has its own. With
+/// `ridgeline.local.enabled`, it also starts a node, which ends with the application context.
 @AutoConfiguration
 @EnableConfigurationProperties(RidgelineProperties.class)
 public final class RidgelineAutoConfiguration {
-@Bean
-@ConditionalOnMissingBean({LocalRidgeline.class, RidgelineConnectionDetails.class})
-@ConditionalOnProperty("ridgeline.local.enabled")
-LocalRidgeline localRidgeline(RidgelineProperties properties) {
-RidgelineProperties.Local local = properties.local();
-return LocalRidgeline.builder().command(local.command()).folder(local.folder()).settings(local.settings()).start();
-}
+    @Bean
+    @ConditionalOnMissingBean({LocalRidgeline.class, RidgelineConnectionDetails.class})
+    @ConditionalOnProperty("ridgeline.local.enabled")
+    LocalRidgeline localRidgeline(RidgelineProperties properties) {
+        RidgelineProperties.Local local = properties.local();
+        return LocalRidgeline.builder()
+                .command(local.command())
+                .folder(local.folder())
+                .settings(local.settings())
+                .start();
+    }
 
-@Bean @ConditionalOnMissingBean
-RidgelineConnectionDetails ridgelineConnectionDetails(RidgelineProperties properties, Optional<LocalRidgeline> local) {
-return local.isPresent() ? local.get()::servers : new ConfiguredDetails(properties);
-}
+    @Bean
+    @ConditionalOnMissingBean
+    RidgelineConnectionDetails ridgelineConnectionDetails(
+            RidgelineProperties properties, Optional<LocalRidgeline> local) {
+        return local.isPresent() ? local.get()::servers : new ConfiguredDetails(properties);
+    }
 
-@Bean @ConditionalOnMissingBean
-RidgelineClient ridgelineClient(RidgelineProperties properties, RidgelineConnectionDetails details, ObjectProvider<RidgelineClientCustomizer> customizers) {
-RidgelineProperties.Tls tls = details.tls();
-RidgelineClient.Builder builder = new ClientSettings(details.servers(), properties.timeout(), properties.readTimeout(), details.token(), new ClientSettings.Tls(tls.enabled(), tls.ca(), tls.certificate(), tls.key())).toBuilder();
-customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-return builder.build();
-}
+    @Bean
+    @ConditionalOnMissingBean
+    RidgelineClient ridgelineClient(
+            RidgelineProperties properties,
+            RidgelineConnectionDetails details,
+            ObjectProvider<RidgelineClientCustomizer> customizers) {
+        RidgelineProperties.Tls tls = details.tls();
+        RidgelineClient.Builder builder =
+                new ClientSettings(
+                                details.servers(),
+                                properties.timeout(),
+                                properties.readTimeout(),
+                                details.token(),
+                                new ClientSettings.Tls(
+                                        tls.enabled(), tls.ca(), tls.certificate(), tls.key()))
+                        .toBuilder();
+        customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
+        return builder.build();
+    }
 
-private record ConfiguredDetails(RidgelineProperties properties) implements RidgelineConnectionDetails {
-@Override public String servers() { return String.join(",", properties.servers()); }
+    private record ConfiguredDetails(RidgelineProperties properties)
+            implements RidgelineConnectionDetails {
+        @Override
+        public String servers() {
+            return String.join(",", properties.servers());
+        }
 
-@Override public @Nullable String token() { return properties.token(); }
+        @Override
+        public @Nullable String token() {
+            return properties.token();
+        }
 
-@Override public RidgelineProperties.Tls tls() { return properties.tls(); }
-}
+        @Override
+        public RidgelineProperties.Tls tls() {
+            return properties.tls();
+        }
+    }
 }

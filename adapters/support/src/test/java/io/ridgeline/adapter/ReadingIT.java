@@ -1,58 +1,76 @@
 package io.ridgeline.adapter;
 
-import io.ridgeline.client.Query;
-import java.util.stream.LongStream;
-import io.ridgeline.adapter.testing.TestCluster;
-import io.ridgeline.client.RidgelineException;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.List;
-import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.Source;
-import io.ridgeline.client.ErrorCode;
-import io.ridgeline.client.RecordedEvent;
-import io.ridgeline.client.Position;
-import io.ridgeline.client.Appender;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.adapter.testing.TestCluster;
+import io.ridgeline.client.Appender;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.Position;
+import io.ridgeline.client.Query;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.Source;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
 class ReadingIT {
-/// More than two pages or buffers.
-private static final List<Long> VERSIONS = LongStream.range(0, 3_000).boxed().toList();
-private static final String KEY = TestCluster.newContext();
-private static final RidgelineClient CLIENT = TestCluster.ofSize(1).client();
+    /// More than two pages or buffers.
+    private static final List<Long> VERSIONS = LongStream.range(0, 3_000).boxed().toList();
 
-@BeforeAll static void write() {
-try (Appender appender = CLIENT.appender()) { VERSIONS.forEach(version -> appender.add(CLIENT.append(KEY).event("Counted", "{}"))); }
-}
+    private static final String KEY = TestCluster.newContext();
+    private static final RidgelineClient CLIENT = TestCluster.ofSize(1).client();
 
-@Test void pagesHaveNoGapsAndNoDuplicates() {
-assertThat(PagedRead.ofStream(CLIENT, Source.stream(KEY), 0).stream().map(RecordedEvent::version).toList()).isEqualTo(VERSIONS);
-PagedRead read = PagedRead.ofKey(CLIENT, KEY, Query.ofTypes("Counted"), 0);
-assertThat(read.stream().map(RecordedEvent::version).toList()).isEqualTo(VERSIONS);
-assertThat(read.end()).isEqualTo(CLIENT.end(Source.key(KEY)));
-}
+    @BeforeAll
+    static void write() {
+        try (Appender appender = CLIENT.appender()) {
+            VERSIONS.forEach(version -> appender.add(CLIENT.append(KEY).event("Counted", "{}")));
+        }
+    }
 
-@Test void aReadFromTheEndKnowsItsPosition() {
-Position end = CLIENT.end(Source.key(KEY));
-PagedRead read = PagedRead.ofKey(CLIENT, KEY, Query.all(), Events.nextSequence(end));
-assertThat(read.hasNext()).isFalse();
-assertThat(read.end()).isEqualTo(end);
-}
+    @Test
+    void pagesHaveNoGapsAndNoDuplicates() {
+        assertThat(
+                        PagedRead.ofStream(CLIENT, Source.stream(KEY), 0).stream()
+                                .map(RecordedEvent::version)
+                                .toList())
+                .isEqualTo(VERSIONS);
+        PagedRead read = PagedRead.ofKey(CLIENT, KEY, Query.ofTypes("Counted"), 0);
+        assertThat(read.stream().map(RecordedEvent::version).toList()).isEqualTo(VERSIONS);
+        assertThat(read.end()).isEqualTo(CLIENT.end(Source.key(KEY)));
+    }
 
-@Test void aBufferDeliversMoreThanItHolds() throws InterruptedException {
-try (SubscriptionBuffer buffer = new SubscriptionBuffer(CLIENT.subscribe(Source.key(KEY)))) {
-for (long version : VERSIONS) {
-buffer.awaitReady(TestCluster.PATIENCE.toNanos());
-assertThat(buffer.poll().map(RecordedEvent::version)).contains(version);
-}
-}
-}
+    @Test
+    void aReadFromTheEndKnowsItsPosition() {
+        Position end = CLIENT.end(Source.key(KEY));
+        PagedRead read = PagedRead.ofKey(CLIENT, KEY, Query.all(), Events.nextSequence(end));
+        assertThat(read.hasNext()).isFalse();
+        assertThat(read.end()).isEqualTo(end);
+    }
 
-@Test void aBufferReportsTheFailureOfItsSubscription() throws InterruptedException {
-try (SubscriptionBuffer buffer = new SubscriptionBuffer(CLIENT.subscribe(Source.key(KEY)).from(1_000_000))) {
-buffer.awaitReady(TestCluster.PATIENCE.toNanos());
-assertThatThrownBy(buffer::poll).isInstanceOfSatisfying(RidgelineException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.HISTORY_MISMATCH));
-}
-}
+    @Test
+    void aBufferDeliversMoreThanItHolds() throws InterruptedException {
+        try (SubscriptionBuffer buffer =
+                new SubscriptionBuffer(CLIENT.subscribe(Source.key(KEY)))) {
+            for (long version : VERSIONS) {
+                buffer.awaitReady(TestCluster.PATIENCE.toNanos());
+                assertThat(buffer.poll().map(RecordedEvent::version)).contains(version);
+            }
+        }
+    }
+
+    @Test
+    void aBufferReportsTheFailureOfItsSubscription() throws InterruptedException {
+        try (SubscriptionBuffer buffer =
+                new SubscriptionBuffer(CLIENT.subscribe(Source.key(KEY)).from(1_000_000))) {
+            buffer.awaitReady(TestCluster.PATIENCE.toNanos());
+            assertThatThrownBy(buffer::poll)
+                    .isInstanceOfSatisfying(
+                            RidgelineException.class,
+                            e -> assertThat(e.code()).isEqualTo(ErrorCode.HISTORY_MISMATCH));
+        }
+    }
 }

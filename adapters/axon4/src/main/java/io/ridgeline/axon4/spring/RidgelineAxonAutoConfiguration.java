@@ -1,38 +1,65 @@
 package io.ridgeline.axon4.spring;
 
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import io.ridgeline.axon4.RidgelineEventStorageEngine;
+import io.ridgeline.axon4.RidgelineEventStore;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.spring.RidgelineAutoConfiguration;
+import org.axonframework.config.Configuration;
 import org.axonframework.eventhandling.EventBus;
 import org.axonframework.eventhandling.EventBusSpanFactory;
-import org.springframework.core.env.Environment;
-import org.axonframework.eventsourcing.eventstore.EventStore;
-import org.springframework.context.annotation.Bean;
-import io.ridgeline.axon4.RidgelineEventStore;
-import org.springframework.beans.factory.annotation.Qualifier;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import io.ridgeline.client.RidgelineClient;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.axonframework.serialization.Serializer;
-import io.ridgeline.axon4.RidgelineEventStorageEngine;
 import org.axonframework.eventsourcing.eventstore.EventStorageEngine;
+import org.axonframework.eventsourcing.eventstore.EventStore;
+import org.axonframework.serialization.Serializer;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import io.ridgeline.spring.RidgelineAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
-import org.axonframework.config.Configuration;
-
-/// Replaces the event store that Axon would configure, unless the application defines its own or `ridgeline.axon.enabled` is false. Tokens and sagas stay where they are.
-@AutoConfiguration(after = RidgelineAutoConfiguration.class, beforeName = {"org.axonframework.springboot.autoconfig.AxonAutoConfiguration", "org.axonframework.springboot.autoconfig.AxonServerBusAutoConfiguration", "org.axonframework.springboot.autoconfig.JdbcAutoConfiguration", "org.axonframework.springboot.autoconfig.JpaEventStoreAutoConfiguration"})
+/// Replaces the event store that Axon would configure, unless the application defines its own or
+/// `ridgeline.axon.enabled` is false. Tokens and sagas stay where they are.
+@AutoConfiguration(
+        after = RidgelineAutoConfiguration.class,
+        beforeName = {
+            "org.axonframework.springboot.autoconfig.AxonAutoConfiguration",
+            "org.axonframework.springboot.autoconfig.AxonServerBusAutoConfiguration",
+            "org.axonframework.springboot.autoconfig.JdbcAutoConfiguration",
+            "org.axonframework.springboot.autoconfig.JpaEventStoreAutoConfiguration"
+        })
 @ConditionalOnClass(name = "org.axonframework.springboot.autoconfig.AxonAutoConfiguration")
 @ConditionalOnProperty(name = "ridgeline.axon.enabled", matchIfMissing = true)
 public final class RidgelineAxonAutoConfiguration {
-@Bean @ConditionalOnMissingBean(EventStorageEngine.class)
-RidgelineEventStorageEngine ridgelineEventStorageEngine(RidgelineClient client, Environment environment, Configuration axon, Serializer snapshotSerializer, @Qualifier("eventSerializer") Serializer eventSerializer) {
-return RidgelineEventStorageEngine.builder(client).context(environment.getProperty("ridgeline.axon.context", RidgelineEventStorageEngine.DEFAULT_CONTEXT)).eventSerializer(eventSerializer).snapshotSerializer(snapshotSerializer).upcasterChain(axon.upcasterChain()).snapshotFilter(axon.snapshotFilter()).build();
-}
+    @Bean
+    @ConditionalOnMissingBean(EventStorageEngine.class)
+    RidgelineEventStorageEngine ridgelineEventStorageEngine(
+            RidgelineClient client,
+            Environment environment,
+            Configuration axon,
+            Serializer snapshotSerializer,
+            @Qualifier("eventSerializer") Serializer eventSerializer) {
+        return RidgelineEventStorageEngine.builder(client)
+                .context(
+                        environment.getProperty(
+                                "ridgeline.axon.context",
+                                RidgelineEventStorageEngine.DEFAULT_CONTEXT))
+                .eventSerializer(eventSerializer)
+                .snapshotSerializer(snapshotSerializer)
+                .upcasterChain(axon.upcasterChain())
+                .snapshotFilter(axon.snapshotFilter())
+                .build();
+    }
 
-/// Has the names of Axon's own bean, which the settings of processors refer to.
-@Bean({"eventBus", "eventStore"}) @ConditionalOnBean(RidgelineEventStorageEngine.class) @ConditionalOnMissingBean(EventBus.class)
-RidgelineEventStore eventStore(RidgelineEventStorageEngine engine, Configuration axon) {
-return new RidgelineEventStore(engine, axon.messageMonitor(EventStore.class, "eventStore"), axon.getComponent(EventBusSpanFactory.class));
-}
+    /// Has the names of Axon's own bean, which the settings of processors refer to.
+    @Bean({"eventBus", "eventStore"})
+    @ConditionalOnBean(RidgelineEventStorageEngine.class)
+    @ConditionalOnMissingBean(EventBus.class)
+    RidgelineEventStore eventStore(RidgelineEventStorageEngine engine, Configuration axon) {
+        return new RidgelineEventStore(
+                engine,
+                axon.messageMonitor(EventStore.class, "eventStore"),
+                axon.getComponent(EventBusSpanFactory.class));
+    }
 }

@@ -1,35 +1,45 @@
 package com.example.seats;
 
-import java.net.URI;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
+import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import org.jspecify.annotations.Nullable;
-import io.quarkus.test.common.http.TestHTTPResource;
 import org.junit.jupiter.api.Test;
-import java.net.http.HttpRequest;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.util.Objects.requireNonNull;
 
 @QuarkusTest
 class SeatsIT {
-private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-@TestHTTPResource @Nullable URI root;
+    @TestHTTPResource @Nullable URI root;
 
-@Test void aGuestGetsAllSeatsOrNone() throws Exception {
-assertThat(send("PUT", "/shows/hamlet/seats/a1,a2", "alice").statusCode()).isEqualTo(204);
-assertThat(send("PUT", "/shows/hamlet/seats/a2,a3", "bob").body()).isEqualTo("seat-a2 is taken\n");
-assertThat(send("GET", "/shows/hamlet/seats", "").body()).isEqualTo("seat-a1 alice\nseat-a2 alice\n");
-}
+    @Test
+    void aGuestGetsAllSeatsOrNone() throws Exception {
+        assertThat(send("PUT", "/shows/hamlet/seats/a1,a2", "alice").statusCode()).isEqualTo(204);
+        assertThat(send("PUT", "/shows/hamlet/seats/a2,a3", "bob").body())
+                .isEqualTo("seat-a2 is taken\n");
+        assertThat(send("GET", "/shows/hamlet/seats", "").body())
+                .isEqualTo("seat-a1 alice\nseat-a2 alice\n");
+    }
 
-@Test void readinessIncludesTheStore() throws Exception {
-HttpResponse<String> health = send("GET", "/q/health/ready", "");
-assertThat(health.statusCode()).isEqualTo(200);
-assertThat(health.body()).contains("\"Ridgeline\"");
-}
+    @Test
+    void readinessIncludesTheStore() throws Exception {
+        HttpResponse<String> health = send("GET", "/q/health/ready", "");
+        assertThat(health.statusCode()).isEqualTo(200);
+        assertThat(health.body()).contains("\"Ridgeline\"");
+    }
 
-private HttpResponse<String> send(String method, String path, String body) throws Exception {
-return http.send(HttpRequest.newBuilder(requireNonNull(root).resolve(path)).method(method, HttpRequest.BodyPublishers.ofString(body)).build(), HttpResponse.BodyHandlers.ofString());
-}
+    private HttpResponse<String> send(String method, String path, String body) throws Exception {
+        return http.send(
+                HttpRequest.newBuilder(requireNonNull(root).resolve(path))
+                        .method(method, HttpRequest.BodyPublishers.ofString(body))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
 }

@@ -1,24 +1,29 @@
 package io.ridgeline.quarkus;
 
-import io.ridgeline.client.RidgelineClient;
-import org.eclipse.microprofile.health.HealthCheckResponse;
-import org.eclipse.microprofile.health.HealthCheck;
-import org.eclipse.microprofile.health.Readiness;
-import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import io.ridgeline.adapter.HealthReport;
+import io.ridgeline.client.RidgelineClient;
 import jakarta.inject.Singleton;
+import org.eclipse.microprofile.health.HealthCheck;
+import org.eclipse.microprofile.health.HealthCheckResponse;
+import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
+import org.eclipse.microprofile.health.Readiness;
 
 /// The readiness check `Ridgeline`, which is up while a node answers and is ready.
-@Readiness @Singleton
+@Readiness
+@Singleton
 public final class RidgelineHealthCheck implements HealthCheck {
-private final RidgelineClient client;
+    private final RidgelineClient client;
 
-RidgelineHealthCheck(RidgelineClient client) { this.client = client; }
+    RidgelineHealthCheck(RidgelineClient client) {
+        this.client = client;
+    }
 
-@Override public HealthCheckResponse call() {
-HealthReport report = HealthReport.of(client);
-HealthCheckResponseBuilder response = HealthCheckResponse.named("Ridgeline").status(report.up());
-report.details().forEach(response::withData);
-return response.build();
-}
+    @Override
+    public HealthCheckResponse call() {
+        HealthReport report = HealthReport.of(client);
+        HealthCheckResponseBuilder response =
+                HealthCheckResponse.named("Ridgeline").status(report.up());
+        report.details().forEach(response::withData);
+        return response.build();
+    }
 }

@@ -1,206 +1,284 @@
 package io.ridgeline.adapter.local;
 
-import java.util.concurrent.TimeUnit;
-import java.io.BufferedReader;
-import java.util.ArrayList;
-import java.net.InetAddress;
-import java.io.File;
-import java.nio.file.Path;
-import java.util.stream.Stream;
-import java.util.concurrent.CompletableFuture;
-import java.io.IOException;
-import java.util.concurrent.ExecutionException;
-import java.net.URI;
-import java.net.ServerSocket;
-import java.util.Comparator;
-import java.util.Map;
-import java.nio.file.Files;
-import java.io.UncheckedIOException;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Collectors;
-import java.util.Set;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/// A node or a cluster in child processes, on free ports of the loopback interface. It stops when it is closed, or when this JVM shuts down.
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A node or a cluster in child processes, on free ports of the loopback interface. It stops when
+/// it is closed, or when this JVM shuts down.
 ///
 /// ```java
 /// try (LocalRidgeline store = LocalRidgeline.builder().start();
 ///         RidgelineClient client = RidgelineClient.connect(store.servers())) { … }
 /// ```
 ///
-/// Ridgeline must be installed: see [#findCommand]. It finds its own Java runtime, so the application can use an older one.
+/// Ridgeline must be installed: see [#findCommand]. It finds its own Java runtime, so the
+/// application can use an older one.
 public final class LocalRidgeline implements AutoCloseable {
-private static final System.Logger LOG = System.getLogger(LocalRidgeline.class.getName());
+    private static final System.Logger LOG = System.getLogger(LocalRidgeline.class.getName());
 
-/// Below the ports of outgoing connections, which could take one before the node binds it.
-private static final int FIRST_PORT = 12_000;
-private static final int PORTS_END = 20_000;
+    /// Below the ports of outgoing connections, which could take one before the node binds it.
+    private static final int FIRST_PORT = 12_000;
 
-/// The distance between the ports of two nodes of `ridgeline dev`.
-private static final int PORTS_PER_NODE = 10;
+    private static final int PORTS_END = 20_000;
 
-/// The first start in a checkout builds Ridgeline.
-private static final long START_MINUTES = 10;
-private static final long STOP_SECONDS = 30;
-private static final int LOG_CHARACTERS_MAX = 2_000;
-private static final Set<String> LAUNCHER_VARIABLES = Set.of("RIDGELINE_HEAP", "RIDGELINE_JAVA_OPTS", "RIDGELINE_EXECUTABLE");
+    /// The distance between the ports of two nodes of `ridgeline dev`.
+    private static final int PORTS_PER_NODE = 10;
 
-private final int nodes;
-private final int basePort;
-private final Path folder;
-private final boolean temporary;
-private final Process process;
-private final Thread shutdownHook = new Thread(this::stop, "ridgeline-local-stop");
+    /// The first start in a checkout builds Ridgeline.
+    private static final long START_MINUTES = 10;
 
-private LocalRidgeline(Builder builder) throws IOException {
-Path command = builder.command == null ? findCommand() : builder.command.toAbsolutePath();
-nodes = builder.nodes;
-basePort = freePorts(nodes * PORTS_PER_NODE);
-temporary = builder.folder == null;
-folder = builder.folder == null ? Files.createTempDirectory("ridgeline-") : Files.createDirectories(builder.folder.toAbsolutePath());
-List<String> line = new ArrayList<>(List.of(command.toString()));
-if (nodes == 1) {
-line.addAll(List.of("start", "--port", Integer.toString(basePort)));
-line.addAll(List.of("--management-port", Integer.toString(basePort + 1)));
-} else {
-line.addAll(List.of("dev", "--data", ".", "--nodes", Integer.toString(nodes)));
-line.addAll(List.of("--base-port", Integer.toString(basePort)));
-}
-line.add("--json");
-builder.settings.forEach((key, value) -> line.add("-D" + key + "=" + value));
-ProcessBuilder launcher = new ProcessBuilder(line).directory(folder.toFile()).redirectError(log().toFile());
-launcher.environment().keySet().removeIf(LocalRidgeline::isApplicationSetting);
-try { process = launcher.start(); } catch (IOException e) { deleteTemporaryFolder(); throw e; }
-Runtime.getRuntime().addShutdownHook(shutdownHook);
-}
+    private static final long STOP_SECONDS = 30;
+    private static final int LOG_CHARACTERS_MAX = 2_000;
+    private static final Set<String> LAUNCHER_VARIABLES =
+            Set.of("RIDGELINE_HEAP", "RIDGELINE_JAVA_OPTS", "RIDGELINE_EXECUTABLE");
 
-/// A node would take these variables for its own.
-private static boolean isApplicationSetting(String variable) {
-return variable.startsWith("QUARKUS_") || (variable.startsWith("RIDGELINE_") && !LAUNCHER_VARIABLES.contains(variable));
-}
+    private final int nodes;
+    private final int basePort;
+    private final Path folder;
+    private final boolean temporary;
+    private final Process process;
+    private final Thread shutdownHook = new Thread(this::stop, "ridgeline-local-stop");
 
-/// {@return a builder for one node with four partitions, whose data is deleted at the end}
-public static Builder builder() { return new Builder(); }
+    private LocalRidgeline(Builder builder) throws IOException {
+        Path command = builder.command == null ? findCommand() : builder.command.toAbsolutePath();
+        nodes = builder.nodes;
+        basePort = freePorts(nodes * PORTS_PER_NODE);
+        temporary = builder.folder == null;
+        folder =
+                builder.folder == null
+                        ? Files.createTempDirectory("ridgeline-")
+                        : Files.createDirectories(builder.folder.toAbsolutePath());
+        List<String> line = new ArrayList<>(List.of(command.toString()));
+        if (nodes == 1) {
+            line.addAll(List.of("start", "--port", Integer.toString(basePort)));
+            line.addAll(List.of("--management-port", Integer.toString(basePort + 1)));
+        } else {
+            line.addAll(List.of("dev", "--data", ".", "--nodes", Integer.toString(nodes)));
+            line.addAll(List.of("--base-port", Integer.toString(basePort)));
+        }
+        line.add("--json");
+        builder.settings.forEach((key, value) -> line.add("-D" + key + "=" + value));
+        ProcessBuilder launcher =
+                new ProcessBuilder(line).directory(folder.toFile()).redirectError(log().toFile());
+        launcher.environment().keySet().removeIf(LocalRidgeline::isApplicationSetting);
+        try {
+            process = launcher.start();
+        } catch (IOException e) {
+            deleteTemporaryFolder();
+            throw e;
+        }
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
+    }
 
-/// {@return the `ridgeline` command on the `PATH`}
-///
-/// @throws IllegalStateException if there is none
-public static Path findCommand() {
-return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)).map(it -> Path.of(it, "ridgeline").toAbsolutePath()).filter(it -> Files.isRegularFile(it) && Files.isExecutable(it)).findFirst()
-.orElseThrow(() -> new IllegalStateException("the command ridgeline is not on the PATH: install a release and add its folder bin"));
-}
+    /// A node would take these variables for its own.
+    private static boolean isApplicationSetting(String variable) {
+        return variable.startsWith("QUARKUS_")
+                || (variable.startsWith("RIDGELINE_") && !LAUNCHER_VARIABLES.contains(variable));
+    }
 
-/// {@return the addresses for a client, separated by commas}
-public String servers() {
-return IntStream.range(0, nodes).mapToObj(node -> "127.0.0.1:" + (basePort + node * PORTS_PER_NODE)).collect(Collectors.joining(","));
-}
+    /// {@return a builder for one node with four partitions, whose data is deleted at the end}
+    public static Builder builder() {
+        return new Builder();
+    }
 
-/// {@return the address of the web console}
-public URI console() { return URI.create("http://localhost:" + (basePort + 1) + "/console/"); }
+    /// {@return the `ridgeline` command on the `PATH`}
+    ///
+    /// @throws IllegalStateException if there is none
+    public static Path findCommand() {
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+                .map(it -> Path.of(it, "ridgeline").toAbsolutePath())
+                .filter(it -> Files.isRegularFile(it) && Files.isExecutable(it))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalStateException(
+                                "the command ridgeline is not on the PATH: install a release and add its folder bin"));
+    }
 
-/// {@return the folder with data and logs}
-public Path folder() { return folder; }
+    /// {@return the addresses for a client, separated by commas}
+    public String servers() {
+        return IntStream.range(0, nodes)
+                .mapToObj(node -> "127.0.0.1:" + (basePort + node * PORTS_PER_NODE))
+                .collect(Collectors.joining(","));
+    }
 
-private Path log() { return folder.resolve("log"); }
+    /// {@return the address of the web console}
+    public URI console() {
+        return URI.create("http://localhost:" + (basePort + 1) + "/console/");
+    }
 
-private static int freePorts(int count) throws IOException {
-return ThreadLocalRandom.current().ints(100, FIRST_PORT, PORTS_END - count)
-.filter(first -> IntStream.range(first, first + count).allMatch(LocalRidgeline::isFree)).findFirst()
-.orElseThrow(() -> new IOException("no free ports from " + FIRST_PORT + " to " + PORTS_END));
-}
+    /// {@return the folder with data and logs}
+    public Path folder() {
+        return folder;
+    }
 
-private static boolean isFree(int port) {
-try { new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close(); return true; } catch (IOException e) { return false; }
-}
+    private Path log() {
+        return folder.resolve("log");
+    }
 
-private void awaitReady() throws IOException {
-CompletableFuture<Boolean> ready = new CompletableFuture<>();
-Thread reader = new Thread(() -> readOutput(ready), "ridgeline-local-output");
-reader.setDaemon(true);
-reader.start();
-try {
-if (!ready.completeOnTimeout(false, START_MINUTES, TimeUnit.MINUTES).get()) {
-String log = new String(Files.readAllBytes(log()), UTF_8);
-throw new IOException("it did not become ready: " + log.substring(Math.max(0, log.length() - LOG_CHARACTERS_MAX)));
-}
-} catch (ExecutionException e) { throw new IOException("cannot read its output", e);
-} catch (InterruptedException e) { Thread.currentThread().interrupt(); throw new IOException("interrupted", e); }
-}
+    private static int freePorts(int count) throws IOException {
+        return ThreadLocalRandom.current()
+                .ints(100, FIRST_PORT, PORTS_END - count)
+                .filter(first ->
+                        IntStream.range(first, first + count).allMatch(LocalRidgeline::isFree))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IOException("no free ports from " + FIRST_PORT + " to " + PORTS_END));
+    }
 
-private void readOutput(CompletableFuture<Boolean> ready) {
-try (BufferedReader output = process.inputReader(UTF_8)) {
-for (String line = output.readLine(); line != null; line = output.readLine()) {
-if (line.contains("\"ready\":true")) { ready.complete(true); }
-}
-ready.complete(false);
-} catch (IOException e) { ready.completeExceptionally(e); }
-}
+    private static boolean isFree(int port) {
+        try {
+            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
 
-/// Stops the processes and waits for their end. Deletes the folder if it is a temporary one.
-@Override public void close() {
-stop();
-try { Runtime.getRuntime().removeShutdownHook(shutdownHook); } catch (IllegalStateException e) {
-// The JVM is already shutting down.
-}
-}
+    private void awaitReady() throws IOException {
+        CompletableFuture<Boolean> ready = new CompletableFuture<>();
+        Thread reader = new Thread(() -> readOutput(ready), "ridgeline-local-output");
+        reader.setDaemon(true);
+        reader.start();
+        try {
+            if (!ready.completeOnTimeout(false, START_MINUTES, TimeUnit.MINUTES).get()) {
+                String log = new String(Files.readAllBytes(log()), UTF_8);
+                throw new IOException(
+                        "it did not become ready: "
+                                + log.substring(Math.max(0, log.length() - LOG_CHARACTERS_MAX)));
+            }
+        } catch (ExecutionException e) {
+            throw new IOException("cannot read its output", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
 
-private synchronized void stop() {
-if (process.isAlive()) {
-List<ProcessHandle> children = process.descendants().toList();
-process.destroy();
-process.onExit().completeOnTimeout(process, STOP_SECONDS, TimeUnit.SECONDS).join();
-children.forEach(ProcessHandle::destroyForcibly);
-process.destroyForcibly().onExit().join();
-}
-deleteTemporaryFolder();
-}
+    private void readOutput(CompletableFuture<Boolean> ready) {
+        try (BufferedReader output = process.inputReader(UTF_8)) {
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
+                if (line.contains("\"ready\":true")) {
+                    ready.complete(true);
+                }
+            }
+            ready.complete(false);
+        } catch (IOException e) {
+            ready.completeExceptionally(e);
+        }
+    }
 
-private void deleteTemporaryFolder() {
-if (!temporary || !Files.exists(folder)) { return; }
-try (Stream<Path> files = Files.walk(folder)) {
-for (Path file : files.sorted(Comparator.reverseOrder()).toList()) { Files.delete(file); }
-} catch (IOException | UncheckedIOException e) { LOG.log(System.Logger.Level.WARNING, "cannot delete " + folder, e); }
-}
+    /// Stops the processes and waits for their end. Deletes the folder if it is a temporary one.
+    @Override
+    public void close() {
+        stop();
+        try {
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
+        } catch (IllegalStateException e) {
+            // The JVM is already shutting down.
+        }
+    }
 
-/// Configures and starts the processes.
-public static final class Builder {
-private final Map<String, String> settings = new TreeMap<>(Map.of("ridgeline.partitions", "4"));
-private @Nullable Path command;
-private @Nullable Path folder;
-private int nodes = 1;
+    private synchronized void stop() {
+        if (process.isAlive()) {
+            List<ProcessHandle> children = process.descendants().toList();
+            process.destroy();
+            process.onExit().completeOnTimeout(process, STOP_SECONDS, TimeUnit.SECONDS).join();
+            children.forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly().onExit().join();
+        }
+        deleteTemporaryFolder();
+    }
 
-private Builder() {}
+    private void deleteTemporaryFolder() {
+        if (!temporary || !Files.exists(folder)) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        } catch (IOException | UncheckedIOException e) {
+            LOG.log(System.Logger.Level.WARNING, "cannot delete " + folder, e);
+        }
+    }
 
-/// Sets the `ridgeline` command; null for [LocalRidgeline#findCommand].
-public Builder command(@Nullable Path path) { command = path; return this; }
+    /// Configures and starts the processes.
+    public static final class Builder {
+        private final Map<String, String> settings =
+                new TreeMap<>(Map.of("ridgeline.partitions", "4"));
+        private @Nullable Path command;
+        private @Nullable Path folder;
+        private int nodes = 1;
 
-/// Sets a folder that keeps the events between runs; null for a temporary one.
-public Builder folder(@Nullable Path path) { folder = path; return this; }
+        private Builder() {}
 
-/// Sets the number of nodes, 1 to 7.
-public Builder nodes(int count) { nodes = count; return this; }
+        /// Sets the `ridgeline` command; null for [LocalRidgeline#findCommand].
+        public Builder command(@Nullable Path path) {
+            command = path;
+            return this;
+        }
 
-/// Sets configuration keys of the nodes, such as `ridgeline.partitions`.
-public Builder settings(Map<String, String> values) { settings.putAll(values); return this; }
+        /// Sets a folder that keeps the events between runs; null for a temporary one.
+        public Builder folder(@Nullable Path path) {
+            folder = path;
+            return this;
+        }
 
-/// Starts the nodes, and waits until all are ready.
-///
-/// @throws IllegalStateException if that fails; the message has the end of the log
-public LocalRidgeline start() {
-LocalRidgeline started = null;
-try {
-started = new LocalRidgeline(this);
-started.awaitReady();
-LOG.log(System.Logger.Level.INFO, "Ridgeline runs at {0}, with its console at {1}", started.servers(), started.console());
-return started;
-} catch (IOException e) {
-if (started != null) { started.close(); }
-throw new IllegalStateException("cannot start Ridgeline: " + e.getMessage(), e);
-}
-}
-}
+        /// Sets the number of nodes, 1 to 7.
+        public Builder nodes(int count) {
+            nodes = count;
+            return this;
+        }
+
+        /// Sets configuration keys of the nodes, such as `ridgeline.partitions`.
+        public Builder settings(Map<String, String> values) {
+            settings.putAll(values);
+            return this;
+        }
+
+        /// Starts the nodes, and waits until all are ready.
+        ///
+        /// @throws IllegalStateException if that fails; the message has the end of the log
+        public LocalRidgeline start() {
+            LocalRidgeline started = null;
+            try {
+                started = new LocalRidgeline(this);
+                started.awaitReady();
+                LOG.log(
+                        System.Logger.Level.INFO,
+                        "Ridgeline runs at {0}, with its console at {1}",
+                        started.servers(),
+                        started.console());
+                return started;
+            } catch (IOException e) {
+                if (started != null) {
+                    started.close();
+                }
+                throw new IllegalStateException("cannot start Ridgeline: " + e.getMessage(), e);
+            }
+        }
+    }
 }

@@ -1,47 +1,70 @@
 package io.ridgeline.quarkus.deployment;
 
-import io.ridgeline.client.EventIds;
-import io.ridgeline.quarkus.RidgelineClientProducer;
-import io.quarkus.deployment.dev.devservices.DevServicesConfig;
-import io.quarkus.deployment.IsDevServicesSupportedByLaunchMode;
-import io.quarkus.runtime.configuration.ConfigUtils;
 import io.quarkus.arc.deployment.AdditionalBeanBuildItem;
-import java.util.Map;
-import io.quarkus.deployment.builditem.DevServicesResultBuildItem;
-import io.quarkus.deployment.builditem.nativeimage.RuntimeInitializedClassBuildItem;
-import io.quarkus.deployment.builditem.ExtensionSslNativeSupportBuildItem;
-import io.quarkus.builder.BuildStep;
+import io.quarkus.deployment.annotations.BuildStep;
+import io.quarkus.deployment.IsDevServicesSupportedByLaunchMode;
 import io.quarkus.deployment.annotations.BuildProducer;
-import java.util.List;
-import io.ridgeline.client.RidgelineClient;
+import io.quarkus.deployment.builditem.DevServicesResultBuildItem;
+import io.quarkus.deployment.builditem.ExtensionSslNativeSupportBuildItem;
 import io.quarkus.deployment.builditem.FeatureBuildItem;
+import io.quarkus.deployment.builditem.nativeimage.RuntimeInitializedClassBuildItem;
+import io.quarkus.deployment.dev.devservices.DevServicesConfig;
+import io.quarkus.runtime.configuration.ConfigUtils;
 import io.quarkus.smallrye.health.deployment.spi.HealthBuildItem;
+import io.ridgeline.client.EventIds;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.quarkus.RidgelineClientProducer;
+import java.util.List;
+import java.util.Map;
 
 /// Adds the client, its health check and its Dev Service to an application.
 final class RidgelineClientProcessor {
-private static final String FEATURE = "ridgeline-client";
-private static final String SERVERS = "quarkus.ridgeline.servers";
+    private static final String FEATURE = "ridgeline-client";
+    private static final String SERVERS = "quarkus.ridgeline.servers";
 
-@BuildStep FeatureBuildItem feature() { return new FeatureBuildItem(FEATURE); }
+    @BuildStep
+    FeatureBuildItem feature() {
+        return new FeatureBuildItem(FEATURE);
+    }
 
-@BuildStep AdditionalBeanBuildItem client() { return AdditionalBeanBuildItem.unremovableOf(RidgelineClientProducer.class); }
+    @BuildStep
+    AdditionalBeanBuildItem client() {
+        return AdditionalBeanBuildItem.unremovableOf(RidgelineClientProducer.class);
+    }
 
-/// By name, since the class cannot be loaded without SmallRye Health.
-@BuildStep HealthBuildItem health(RidgelineBuildConfig config) { return new HealthBuildItem("io.ridgeline.quarkus.RidgelineHealthCheck", config.healthEnabled()); }
+    /// By name, since the class cannot be loaded without SmallRye Health.
+    @BuildStep
+    HealthBuildItem health(RidgelineBuildConfig config) {
+        return new HealthBuildItem(
+                "io.ridgeline.quarkus.RidgelineHealthCheck", config.healthEnabled());
+    }
 
-@BuildStep ExtensionSslNativeSupportBuildItem tls() { return new ExtensionSslNativeSupportBuildItem(FEATURE); }
+    @BuildStep
+    ExtensionSslNativeSupportBuildItem tls() {
+        return new ExtensionSslNativeSupportBuildItem(FEATURE);
+    }
 
-/// The client checks whether the machine has epoll, and event ids need fresh randomness.
-@BuildStep List<RuntimeInitializedClassBuildItem> initializedAtRunTime() {
-return List.of(new RuntimeInitializedClassBuildItem(RidgelineClient.class.getName()), new RuntimeInitializedClassBuildItem(EventIds.class.getName()));
-}
+    /// The client checks whether the machine has epoll, and event ids need fresh randomness.
+    @BuildStep
+    List<RuntimeInitializedClassBuildItem> initializedAtRunTime() {
+        return List.of(
+                new RuntimeInitializedClassBuildItem(RidgelineClient.class.getName()),
+                new RuntimeInitializedClassBuildItem(EventIds.class.getName()));
+    }
 
-/// Quarkus keeps the node across live reloads, unless its configuration changes.
-@BuildStep(onlyIf = {IsDevServicesSupportedByLaunchMode.class, DevServicesConfig.Enabled.class})
-void devService(RidgelineBuildConfig config, BuildProducer<DevServicesResultBuildItem> services) {
-RidgelineBuildConfig.DevServices settings = config.devservices();
-if (settings.enabled() && !ConfigUtils.isPropertyNonEmpty(SERVERS)) {
-services.produce(DevServicesResultBuildItem.owned().feature(FEATURE).serviceConfig(settings).startable(() -> new RidgelineDevService(settings)).configProvider(Map.of(SERVERS, RidgelineDevService::getConnectionInfo)).build());
-}
-}
+    /// Quarkus keeps the node across live reloads, unless its configuration changes.
+    @BuildStep(onlyIf = {IsDevServicesSupportedByLaunchMode.class, DevServicesConfig.Enabled.class})
+    void devService(
+            RidgelineBuildConfig config, BuildProducer<DevServicesResultBuildItem> services) {
+        RidgelineBuildConfig.DevServices settings = config.devservices();
+        if (settings.enabled() && !ConfigUtils.isPropertyNonEmpty(SERVERS)) {
+            services.produce(
+                    DevServicesResultBuildItem.owned()
+                            .feature(FEATURE)
+                            .serviceConfig(settings)
+                            .startable(() -> new RidgelineDevService(settings))
+                            .configProvider(Map.of(SERVERS, RidgelineDevService::getConnectionInfo))
+                            .build());
+        }
+    }
 }
