@@ -97,7 +97,7 @@ public class PekkoSuitesIT {
                 pekko.test.single-expect-default = 90s
                 pekko.persistence.journal.plugin = ridgeline.journal
                 pekko.persistence.snapshot-store.plugin = ridgeline.snapshot-store
-                ridgeline.client { servers = "%s", timeout = 80s }
+                ridgeline.client { servers = "%s", timeout = 60s }
                 ridgeline.journal { context = "%2$s", circuit-breaker.call-timeout = 90s }
                 ridgeline.snapshot-store { context = "%2$s", circuit-breaker.call-timeout = 90s }
                 """

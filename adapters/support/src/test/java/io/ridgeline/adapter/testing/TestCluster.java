@@ -25,9 +25,10 @@ import java.util.stream.Stream;
 /// Real nodes that the tests of a module share. They start on first use and end with the JVM.
 public final class TestCluster {
     /// The limit for anything that must happen eventually.
-    public static final Duration PATIENCE = Duration.ofSeconds(90);
+    public static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private static final Map<Integer, TestCluster> BY_SIZE = new ConcurrentHashMap<>();
+    /// Also keeps a failed start, or each test would start another cluster.
+private static final Map<Integer, CompletableFuture<TestCluster>> BY_SIZE = new ConcurrentHashMap<>();
     private static final long FROZEN_MILLIS = 300;
 
     private final LocalRidgeline nodes;
@@ -45,7 +46,7 @@ public final class TestCluster {
     }
 
     public static TestCluster ofSize(int size) {
-        return BY_SIZE.computeIfAbsent(size, TestCluster::new);
+        return BY_SIZE.computeIfAbsent(size, key -> CompletableFuture.completedFuture(key).thenApply(TestCluster::new)).join();
     }
 
     /// {@return a partition key without events}
