@@ -8,13 +8,13 @@ import io.ridgeline.client.VersionConflictException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Sink;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.japi.Procedure;
+
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.Persistence;
@@ -64,7 +64,7 @@ class PekkoPluginsIT {
                     .matchAny(message ->
                             persist(
                                     message,
-                                    (Procedure<Object>)
+                                    
                                             event -> getSender().tell(lastSequenceNr(), getSelf())))
                     .build();
         }
