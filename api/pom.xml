@@ -19,6 +19,11 @@
   </properties>
 
   <dependencies>
+    <!-- Applications without our BOM would get gRPC's version, which is too old for the generated code. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
