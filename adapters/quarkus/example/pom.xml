@@ -61,10 +61,10 @@
       <plugin>
         <groupId>io.quarkus</groupId>
         <artifactId>quarkus-maven-plugin</artifactId>
-        <extensions>true</extensions>
         <executions>
           <execution>
             <goals>
+              <goal>generate-code-tests</goal>
               <goal>build</goal>
             </goals>
           </execution>

@@ -22,6 +22,10 @@
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-arc</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.quarkus</groupId>
+      <artifactId>quarkus-devservices</artifactId>
+    </dependency>
     <!-- Makes gRPC and Netty work in native executables. -->
     <dependency>
       <groupId>io.quarkus</groupId>
