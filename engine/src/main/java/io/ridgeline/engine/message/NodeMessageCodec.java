@@ -83,6 +83,7 @@ final class NodeMessageCodec {
                 out.raw(forward.transaction().payload());
                 out.u64(forward.receiverStartedAt());
                 TransactionStep step = forward.step();
+                out.u8(step == null ? 0 : 1);
                 if (step != null) {
                     out.u8(STEPS.indexOf(step.kind()));
                     step.attempt().encode(out);
@@ -102,6 +103,7 @@ final class NodeMessageCodec {
                 out.varint(forward.requestId());
                 out.u32(forward.partition().value());
                 out.varint(Math.max(0, forward.remainingNanos()));
+                out.u8(forward.partitionKey() == null ? 0 : 1);
                 if (forward.partitionKey() != null) {
                     out.string(forward.partitionKey());
                 }
@@ -152,7 +154,7 @@ final class NodeMessageCodec {
                         conditions,
                         transaction(in),
                         in.u64(),
-                        in.remaining() == 0
+                        isAbsent(in)
                                 ? null
                                 : new TransactionStep(
                                         STEPS.get(in.place(STEPS.size())),
@@ -165,10 +167,15 @@ final class NodeMessageCodec {
                             in.size(),
                             new PartitionId(in.u32()),
                             in.size(),
-                            in.remaining() == 0 ? null : in.string());
+                            isAbsent(in) ? null : in.string());
             case READ_ANSWER -> new ReadIndexAnswer(in.size(), ReadIndexResultCodec.decode(in));
             default -> null;
         };
+    }
+
+    /// Reads the flag before an optional field, at which the messages of earlier versions end.
+    private static boolean isAbsent(ByteReader in) {
+        return in.remaining() == 0 || !in.flag();
     }
 
     private static ProtocolVersions versions(int min, int max) {

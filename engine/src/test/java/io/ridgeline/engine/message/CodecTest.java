@@ -61,6 +61,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -272,11 +273,11 @@ class CodecTest {
         return all;
     }
 
-    private static Map<String, String> golden() throws IOException {
+    private static Map<String, String> golden(String file) throws IOException {
         Map<String, String> lines = new LinkedHashMap<>();
-        try (InputStream in = CodecTest.class.getResourceAsStream("/golden-messages.txt")) {
+        try (InputStream in = CodecTest.class.getResourceAsStream("/" + file)) {
             if (in == null) {
-                throw new IOException("no golden-messages.txt");
+                throw new IOException("no " + file);
             }
             for (String line :
                     new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList()) {
@@ -294,7 +295,15 @@ class CodecTest {
                 .forEach(
                         (name, message) -> now.put(name, HexFormat.of().formatHex(frame(message))));
 
-        assertThat(now).containsExactlyEntriesOf(golden());
+        assertThat(now).containsExactlyEntriesOf(golden("golden-messages.txt"));
+    }
+
+    @Test
+    void messagesOfVersionTwoAreStillUnderstood() throws IOException {
+        golden("golden-messages-v2.txt")
+                .forEach((name, hex) ->
+                        assertThat(frame(read(HexFormat.of().parseHex(hex)).getFirst()))
+                                .isEqualTo(frame(Objects.requireNonNull(samples().get(name)))));
     }
 
     @Test
