@@ -204,6 +204,9 @@
                 <buildArg>-H:IncludeResources=io/ridgeline/cli/version.txt</buildArg>
                 <buildArg>-H:IncludeResources=io/ridgeline/cli/bench/.*[.](html|txt)</buildArg>
                 <buildArg>-H:IncludeResources=META-INF/resources/webjars/uplot/.*(LICENSE|min[.]js|min[.]css)</buildArg>
+                <!-- Both copies of Netty find the Bouncy Castle that the client of KurrentDB brings. -->
+                <buildArg>--initialize-at-run-time=io.netty.handler.ssl,io.grpc.netty.shaded.io.netty.handler.ssl</buildArg>
+                <buildArg>--initialize-at-run-time=io.grpc.netty.shaded.io.netty.internal.tcnative,io.grpc.netty.shaded.io.grpc</buildArg>
                 <!-- As in the start script: otherwise, Netty causes warnings. -->
                 <buildArg>--enable-native-access=ALL-UNNAMED</buildArg>
                 <buildArg>-J--sun-misc-unsafe-memory-access=allow</buildArg>
