@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.ridgeline.adapter.Appends;
 import io.ridgeline.adapter.PagedRead;
 import io.ridgeline.client.Append;
-import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.Read;
 import io.ridgeline.client.RecordedEvent;
@@ -118,10 +117,11 @@ final class AggregateStreams {
     }
 
     private Tail readTail(String stream) {
-        Read backward =
-                client.read(Source.stream(stream, context)).backward().linearizable();
-RecordedEvent last = backward.first().orElse(null);
-if (last == null) { return Tail.EMPTY; }
+        Read backward = client.read(Source.stream(stream, context)).backward().linearizable();
+        RecordedEvent last = backward.first().orElse(null);
+        if (last == null) {
+            return Tail.EMPTY;
+        }
         if (!last.isSkipped()) {
             return new Tail(last.version(), StorageFormat.sequenceNumber(last));
         }

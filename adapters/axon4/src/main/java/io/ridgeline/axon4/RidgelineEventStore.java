@@ -18,7 +18,9 @@ public final class RidgelineEventStore extends AbstractEventStore {
             RidgelineEventStorageEngine engine,
             MessageMonitor<? super EventMessage<?>> monitor,
             EventBusSpanFactory spans) {
-        super(settings(engine, monitor, spans)); this.engine = engine; }
+        super(settings(engine, monitor, spans));
+        this.engine = engine;
+    }
 
     /// Creates a store without metrics and traces.
     public RidgelineEventStore(RidgelineEventStorageEngine engine) {
@@ -26,12 +28,16 @@ public final class RidgelineEventStore extends AbstractEventStore {
         this.engine = engine;
     }
 
-    private static AbstractEventStore.Builder settings(RidgelineEventStorageEngine engine, MessageMonitor<? super EventMessage<?>> monitor, EventBusSpanFactory spans) {
-AbstractEventStore.Builder builder = new AbstractEventStore.Builder() {};
-builder.storageEngine(engine).messageMonitor(monitor).spanFactory(spans);
-return builder; }
+    private static AbstractEventStore.Builder settings(
+            RidgelineEventStorageEngine engine,
+            MessageMonitor<? super EventMessage<?>> monitor,
+            EventBusSpanFactory spans) {
+        AbstractEventStore.Builder builder = new AbstractEventStore.Builder() {};
+        builder.storageEngine(engine).messageMonitor(monitor).spanFactory(spans);
+        return builder;
+    }
 
-@Override
+    @Override
     public TrackingEventStream openStream(@Nullable TrackingToken token) {
         return engine.subscribe(token);
     }

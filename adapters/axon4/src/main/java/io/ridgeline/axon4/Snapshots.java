@@ -9,7 +9,6 @@ import io.ridgeline.client.Source;
 import io.ridgeline.client.VersionConflictException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.axonframework.eventhandling.DomainEventMessage;
 import org.axonframework.modelling.command.ConcurrencyException;
 import org.axonframework.serialization.Serializer;
@@ -61,6 +60,9 @@ final class Snapshots {
     }
 
     Optional<RecordedEvent> newest(String aggregate) {
-        return client.read(Source.stream(prefix + aggregate)).backward().first().filter(it -> !it.isSkipped());
+        return client.read(Source.stream(prefix + aggregate))
+                .backward()
+                .first()
+                .filter(it -> !it.isSkipped());
     }
 }

@@ -8,13 +8,11 @@ import io.ridgeline.client.VersionConflictException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.Persistence;
@@ -24,6 +22,7 @@ import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,8 +63,7 @@ class PekkoPluginsIT {
                     .matchAny(message ->
                             persist(
                                     message,
-                                    
-                                            event -> getSender().tell(lastSequenceNr(), getSelf())))
+                                    event -> getSender().tell(lastSequenceNr(), getSelf())))
                     .build();
         }
 

@@ -9,7 +9,6 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.VersionConflictException;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.springframework.stereotype.Service;
 
 /// Lends books. Each book has a stream, whose last event tells who has it.

@@ -28,7 +28,9 @@ public final class TestCluster {
     public static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /// Also keeps a failed start, or each test would start another cluster.
-private static final Map<Integer, CompletableFuture<TestCluster>> BY_SIZE = new ConcurrentHashMap<>();
+    private static final Map<Integer, CompletableFuture<TestCluster>> BY_SIZE =
+            new ConcurrentHashMap<>();
+
     private static final long FROZEN_MILLIS = 300;
 
     private final LocalRidgeline nodes;
@@ -46,7 +48,10 @@ private static final Map<Integer, CompletableFuture<TestCluster>> BY_SIZE = new 
     }
 
     public static TestCluster ofSize(int size) {
-        return BY_SIZE.computeIfAbsent(size, key -> CompletableFuture.completedFuture(key).thenApply(TestCluster::new)).join();
+        return BY_SIZE.computeIfAbsent(
+                        size,
+                        key -> CompletableFuture.completedFuture(key).thenApply(TestCluster::new))
+                .join();
     }
 
     /// {@return a partition key without events}
