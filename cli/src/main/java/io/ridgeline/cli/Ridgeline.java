@@ -28,6 +28,7 @@ import picocli.CommandLine.Spec;
             StatusCommand.class,
             HealthCommand.class,
             SubscribersCommand.class,
+            TransactionCommand.class,
             AuditCommand.class,
             DiagnosticsCommand.class,
             LayoutCommand.class,

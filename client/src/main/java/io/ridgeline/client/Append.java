@@ -2,6 +2,7 @@ package io.ridgeline.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.AppendCondition;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendStreamRequest;
@@ -32,6 +33,12 @@ import org.jspecify.annotations.Nullable;
 /// It is safe to send the same object again: the event ids stay the same, so it takes effect once.
 /// Not thread-safe while it is being built.
 public final class Append {
+    static final Failure INTERRUPTED =
+            Failure.of(
+                    ErrorCode.INDETERMINATE,
+                    Outcome.UNKNOWN,
+                    "interrupted while waiting for the answer");
+
     private final RidgelineClient client;
     private final List<EventData> events = new ArrayList<>(1);
     private final List<byte[]> streamOfEvent = new ArrayList<>(1);
@@ -166,12 +173,7 @@ public final class Append {
         } catch (FailureException e) {
             throw RidgelineException.of(e.failure());
         }
-        return RidgelineException.await(
-                sent,
-                Failure.of(
-                        ErrorCode.INDETERMINATE,
-                        Outcome.UNKNOWN,
-                        "interrupted while waiting for the answer"));
+        return RidgelineException.await(sent, INTERRUPTED);
     }
 
     /// Sends the transaction without blocking. If too many appends are in flight, it fails at once
@@ -257,6 +259,20 @@ public final class Append {
             throw new IllegalStateException("an append is larger than its computed size", e);
         }
         return new EncodedAppend(bytes, bytes.length - body);
+    }
+
+    /// {@return the transaction as a part of one over several keys, which may have only conditions}
+    AppendRequest toPart() {
+        if (events.isEmpty()) {
+            return withoutEvents(client.timeout()).toBuilder()
+                    .setPartitionKey(partitionKey())
+                    .build();
+        }
+        try {
+            return AppendStreamRequest.parseFrom(encode(client.timeout()).bytes()).getAppends(0);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("an append is not encoded correctly", e);
+        }
     }
 
     private AppendRequest withoutEvents(Duration limit) {

@@ -67,6 +67,7 @@ public abstract sealed class RidgelineException extends RuntimeException
                     COMMAND_REFUSED,
                     WOULD_LOSE_REDUNDANCY,
                     UPGRADE_REQUIRED,
+                    LOCKED,
                     UNAVAILABLE,
                     CANCELLED ->
                     failure.outcome() == Outcome.UNKNOWN

@@ -5,6 +5,7 @@ import io.ridgeline.cli.Uuids;
 import io.ridgeline.cli.json.JsonText;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Tag;
+import io.ridgeline.client.TransactionTag;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -138,6 +139,8 @@ public final class EventParser extends JsonSource {
         if (found.stream().distinct().count() < found.size()) {
             throw wrong("a tag appears twice, with the same key and value");
         }
+        // The parts of an exported transaction are imported one by one.
+        found.removeIf(tag -> tag.key().equals(TransactionTag.KEY));
         tags = found;
     }
 

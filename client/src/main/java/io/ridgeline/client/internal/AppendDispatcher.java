@@ -144,7 +144,8 @@ public final class AppendDispatcher {
                 later(List.of(pending), nodes.nanosUntilUsable(pending.slot, now));
             }
         } else if (pending.sizeBytes() > SHARED_BYTES_MAX
-                || pending.lostConnections >= LOST_CONNECTIONS_MAX) {
+                || pending.lostConnections >= LOST_CONNECTIONS_MAX
+                || pending.hasMetLock()) {
             // Separate calls may overtake each other, so only one of them goes at a time.
             if (order.mayGo(pending, pending)) {
                 sendAlone(pending, node);
@@ -413,7 +414,7 @@ public final class AppendDispatcher {
                             pending.isLastingConflict(
                                     failure.details().getOrDefault("stream", ""),
                                     failure.number("current_version", -1));
-                    case EVENT_ID_CONFLICT, QUERY_CONFLICT -> true;
+                    case EVENT_ID_CONFLICT -> true;
                     default -> false;
                 };
         return lasting ? failure : failure.with(Outcome.UNKNOWN);

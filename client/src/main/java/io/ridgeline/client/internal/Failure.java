@@ -207,6 +207,7 @@ public record Failure(
     boolean isTransient() {
         return switch (code) {
             case NOT_COORDINATOR,
+                    LOCKED,
                     NOT_REPLICA,
                     QUORUM_UNAVAILABLE,
                     OVERLOADED,

@@ -1,6 +1,7 @@
 package io.ridgeline.client.internal;
 
 import io.ridgeline.client.AppendResult;
+import io.ridgeline.client.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,12 @@ public abstract class PendingAppend extends CompletableFuture<AppendResult> {
         this.encoded = encoded;
         this.slot = slot;
         this.deadlineNanos = deadlineNanos;
+    }
+
+    /// {@return whether it may have to wait again, which would hold up the answers of a shared
+    /// call}
+    final boolean hasMetLock() {
+        return lastFailure != null && lastFailure.code() == ErrorCode.LOCKED;
     }
 
     final int sizeBytes() {

@@ -35,6 +35,7 @@ public final class ChaosRun {
     private final boolean hasDatabase;
     private final Random random;
     private boolean changesLayout;
+    private boolean runsTransfers;
 
     /// @param folder a new, empty directory
     /// @param nodes the number of nodes, at least the number of replicas
@@ -52,6 +53,12 @@ public final class ChaosRun {
     /// Lets nodes join and leave the layout during the faults.
     public ChaosRun withLayoutChanges() {
         changesLayout = true;
+        return this;
+    }
+
+    /// Runs transactions over several keys instead of ordinary appends.
+    public ChaosRun withTransfers() {
+        runsTransfers = true;
         return this;
     }
 
@@ -102,6 +109,15 @@ public final class ChaosRun {
             }
             cluster.start();
             Nemesis nemesis = new Nemesis(cluster, network, disks, database, random);
+            if (runsTransfers) {
+                try (Transfers transfers =
+                        new Transfers(List.of(cluster.addresses().split(",")), random)) {
+                    nemesis.injectFaults(Duration.ofSeconds(seconds));
+                    transfers.finish();
+                }
+                stopAndVerify(cluster);
+                return;
+            }
             try (Workload workload =
                             new Workload(
                                     history,

@@ -225,6 +225,7 @@ final class EngineEventLogger {
                     EngineEvent.Resent _,
                     EngineEvent.MessageRefused _,
                     EngineEvent.Forwarded _,
+                    EngineEvent.LockOverdue _,
                     EngineEvent.DuplicateAnswered _ ->
                     null;
         };

@@ -87,6 +87,14 @@ final class PartitionCursor {
                 .build();
     }
 
+    /// {@return the key that the cursor reads; empty for the whole partition}
+    String partitionKey() {
+        if (query != null) {
+            return query.partitionKey();
+        }
+        return stream == null ? "" : stream.partitionKey();
+    }
+
     boolean isAfterGap() {
         return afterGap;
     }

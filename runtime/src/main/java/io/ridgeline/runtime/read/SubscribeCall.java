@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.read;
 
-import com.google.protobuf.ByteString;
 import io.grpc.ServerCall;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Filter;
@@ -15,12 +14,11 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
+import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// A `Subscribe` call: first the existing events, then new ones as they are confirmed.
@@ -168,7 +166,7 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
                         new ReadIndex.UpTo(now.watermark().index(), now.lastSequence()));
             } catch (RefusedException _) {
                 exists = false;
-                readIndexes.requireLatest(partition, -1, reads.subscribeDeadlineNanos());
+                readIndexes.requireLatest(partition, null, -1, reads.subscribeDeadlineNanos());
             }
         }
         return exists;
@@ -245,15 +243,13 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
     }
 
     private static Position position(SubscriptionPlan current) {
-        UUID id = current.clusterId();
-        ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES);
-        bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).flip();
+
         return Position.newBuilder()
                 .addAllPartitions(
                         current.partitions().stream()
                                 .map(SubscribedPartition::reportPosition)
                                 .toList())
-                .setClusterId(ByteString.copyFrom(bytes))
+                .setClusterId(Uuids.encode(current.clusterId()))
                 .build();
     }
 

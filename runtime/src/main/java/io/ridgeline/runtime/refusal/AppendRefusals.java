@@ -79,6 +79,10 @@ public final class AppendRefusals {
                                 .formatted(refused.version()),
                         metadata);
             }
+            case AppendResult.StepResult step ->
+                    throw new IllegalArgumentException("not for clients: " + step);
+            case AppendResult.Locked locked ->
+                    locked("partition key \"" + locked.key() + "\"", metadata);
             case AppendResult.EventIdConflict conflict -> {
                 metadata.put("id", conflict.id().toString());
                 metadata.put("reason", conflict.reason().name());
@@ -163,6 +167,14 @@ public final class AppendRefusals {
                                 metadata);
             }
         };
+    }
+
+    static Refusal locked(String subject, SortedMap<String, String> metadata) {
+        return new Refusal(
+                ErrorCode.LOCKED,
+                subject
+                        + " waits for the outcome of a transaction; try again, or see 'ridgeline transaction list'",
+                metadata);
     }
 
     /// {@return the metadata that name the coordinator and its address}

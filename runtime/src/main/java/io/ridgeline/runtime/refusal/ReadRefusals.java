@@ -63,6 +63,8 @@ public final class ReadRefusals {
             case ReadIndexResult.OtherHistory refused ->
                     otherHistory(refused.partition(), refused.history());
             case ReadIndexResult.UnknownPartition refused -> unknown(refused.partition());
+            case ReadIndexResult.Locked _ ->
+                    AppendRefusals.locked("a partition key of the read", metadata);
             case ReadIndexResult.Stopped refused ->
                     new Refusal(
                             ErrorCode.NOT_READY,

@@ -130,6 +130,7 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
             case INVALID_REQUEST, TOO_LARGE -> Status.Code.INVALID_ARGUMENT;
             case NOT_FOUND -> Status.Code.NOT_FOUND;
             case NOT_COORDINATOR,
+                    LOCKED,
                     NOT_REPLICA,
                     QUORUM_UNAVAILABLE,
                     INDETERMINATE,

@@ -28,6 +28,8 @@ import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.Layout;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.api.v1.ListAuditRecordsResponse;
+import io.ridgeline.api.v1.ListLocksRequest;
+import io.ridgeline.api.v1.ListLocksResponse;
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.ListSubscribersRequest;
@@ -139,6 +141,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             ListSubscribersRequest request, StreamObserver<ListSubscribersResponse> observer) {
 
         queries.answer(observer, () -> monitoring.subscribers(request, CallAccess.current()));
+    }
+
+    @Override
+    public void listLocks(ListLocksRequest request, StreamObserver<ListLocksResponse> observer) {
+        queries.answer(observer, () -> MonitoringCalls.locks(running(), CallAccess.current()));
     }
 
     @Override

@@ -60,6 +60,10 @@ public final class EventStoreService implements BindableService {
                 raw(EventStoreGrpc.getAppendStreamMethod()),
                 (call, headers) -> appends.appendStream(call, callDeadlineNanos()));
         definition.bind(
+                raw(EventStoreGrpc.getAppendAcrossMethod()),
+                ServerCalls.asyncUnaryCall((message, response) ->
+                        appends.appendAcross(message, callDeadlineNanos(), response)));
+        definition.bind(
                 raw(EventStoreGrpc.getReadStreamMethod()),
                 new ParsingCallHandler<>(
                         ReadStreamRequest.parser(),

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.shard;
 
+import io.ridgeline.engine.KeyLock;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.QuorumInUse;
 import io.ridgeline.engine.Role;
@@ -10,6 +11,7 @@ import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,7 @@ public final class Partition {
     private volatile @Nullable NodeId remoteCoordinator;
 
     private Listener listener = partition -> {};
+    private Consumer<KeyLock> lockResolver = lock -> {};
 
     /// The node to which the engine forwarded the last request, if only other nodes have replicas.
     private volatile @Nullable NodeId lastForwardedTo;
@@ -122,6 +125,16 @@ public final class Partition {
     /// Sets the only listener. Called before the shard starts.
     public void setListener(Listener only) {
         listener = only;
+    }
+
+    /// Sets the receiver of overdue locks, which must only schedule work. Called before the shard
+    /// starts.
+    public void setLockResolver(Consumer<KeyLock> resolver) {
+        lockResolver = resolver;
+    }
+
+    void onLockOverdue(KeyLock lock) {
+        lockResolver.accept(lock);
     }
 
     void onForwarded(NodeId to) {

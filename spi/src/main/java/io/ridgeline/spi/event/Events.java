@@ -174,6 +174,20 @@ public final class Events {
         return tags;
     }
 
+    /// {@return the same event with some sorted tags, for another transaction}
+    public NewEvent withTags(List<Tag> tags) {
+        return new NewEvent(
+                id(),
+                stream(),
+                type(),
+                contentType(),
+                createdMicros(),
+                schemaId,
+                tags,
+                metadata(),
+                data());
+    }
+
     /// {@return a read-only view of the metadata}
     public ByteBuffer metadata() {
         return ByteBuffer.wrap(bytes, metadataOffset, metadataLength).asReadOnlyBuffer();
@@ -255,6 +269,11 @@ public final class Events {
     /// {@return tags, metadata, data and extension, which are adjacent and have a single encoding}
     private ByteBuffer content() {
         return ByteBuffer.wrap(bytes, contentOffset, end - contentOffset);
+    }
+
+    /// {@return a hash of tags, metadata and data, which stays the same when the event is purged}
+    public long contentHash() {
+        return digest().getLong();
     }
 
     /// {@return the first half of the SHA-256 of the original content}

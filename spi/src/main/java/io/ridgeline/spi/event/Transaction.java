@@ -259,6 +259,19 @@ public final class Transaction {
         return true;
     }
 
+    /// {@return a cursor at the first event}
+    public Events firstEvent() {
+        Events first = events();
+        first.next();
+        return first;
+    }
+
+    /// {@return an equal transaction with bytes of its own, which can be assigned}
+    public Transaction copy() {
+        return new Transaction(
+                Arrays.copyOfRange(bytes, offset, offset + length), 0, length, false);
+    }
+
     /// {@return whether this is a [Trim]}
     public boolean isTrim() {
         return types.getFirst().equals(Trim.TYPE);

@@ -75,6 +75,10 @@ public interface PartitionLog {
     /// {@return the last entry of kind [EntryKind#CONFIGURATION] at or before an index}
     Optional<Entry> configuration(long lastIndex);
 
+    /// {@return the last entry of kind [EntryKind#LOCKS], confirmed or not} Each takeover asks for
+    /// it, so it must not scan the log.
+    Optional<Entry> lastLocks();
+
     /// Announces that the streams and the event ids of a transaction will be looked up soon, with
     /// [#lastVersion] and [#find]. A remote storage can then fetch the answers for many
     /// transactions at once.
@@ -100,4 +104,12 @@ public interface PartitionLog {
 
     /// {@return the queries that any thread may use}
     LogReader reader();
+
+    /// {@return the same queries, only for the owner of the bucket}
+    ///
+    /// A failure on that thread stops the bucket. So a remote storage waits here for the end of an
+    /// outage, whereas [#reader] may give up.
+    default LogReader ownerReader() {
+        return reader();
+    }
 }

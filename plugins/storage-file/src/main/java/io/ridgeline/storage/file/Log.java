@@ -4,6 +4,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
@@ -132,7 +133,7 @@ final class Log implements PartitionLog {
                                     index.nextSequence()));
         }
         long location =
-                isTransaction
+                isTransaction || entry.kind() == EntryKind.LOCKS
                         ? bucket.putClientEntry(this, entry)
                         : bucket.put(this, entry.encoded(), false);
         applyEntry(entry, location);
@@ -289,6 +290,11 @@ final class Log implements PartitionLog {
     }
 
     @Override
+    public Optional<Entry> lastLocks() {
+        return reader.lastLocks(state().last().index());
+    }
+
+    @Override
     public long lastVersion(StreamKey stream) {
         long cached = index.cachedVersion(stream);
         if (cached != PartitionIndex.NOT_CACHED) {
@@ -333,6 +339,10 @@ final class Log implements PartitionLog {
     }
 
     // Recovery.
+
+    UUID storageId() {
+        return storageId;
+    }
 
     /// Begins with the entries that are in sorted runs. They are confirmed.
     void loadRuns(LogPosition savedWatermark) {
