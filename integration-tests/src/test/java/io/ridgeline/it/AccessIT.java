@@ -694,7 +694,14 @@ class AccessIT {
                     .isInstanceOf(AccessDeniedException.class);
             assertThat(trimmer.read(Source.all()).stream().map(event -> event.dataText()))
                     .containsExactly("1", "2");
-            assertThatThrownBy(trimmer.appendAcross(trimmer.append("hedge").partitionKey("bank").event("Locked", "{}"))::send).isInstanceOf(AccessDeniedException.class); trimmer.trim("hedge").upTo(0).send();
+            assertThatThrownBy(
+                            trimmer.appendAcross(
+                                            trimmer.append("hedge")
+                                                    .partitionKey("bank")
+                                                    .event("Locked", "{}"))
+                                    ::send)
+                    .isInstanceOf(AccessDeniedException.class);
+            trimmer.trim("hedge").upTo(0).send();
             assertThat(trimmer.key("hedge").read(Query.all()).events())
                     .extracting(event -> event.dataText())
                     .containsExactly("2");

@@ -62,8 +62,8 @@ final class AppendAcrossCall {
         for (ParsedAppend part : request.parts()) {
             Transaction events = Objects.requireNonNull(part.transaction());
             // A lock holds up all streams of the key.
-CallAccess.current().requireStream(events.partitionKey());
-Refusal refusal = router.check(part, events, CallAccess.current());
+            CallAccess.current().requireStream(events.partitionKey());
+            Refusal refusal = router.check(part, events, CallAccess.current());
             if (refusal != null) {
                 throw new RefusedException(refusal);
             }
