@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.adapter.testing.TestCluster;
-import io.ridgeline.client.Appender;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
@@ -26,8 +25,12 @@ class ReadingIT {
 
     @BeforeAll
     static void write() {
-        try (Appender appender = CLIENT.appender()) {
-            VERSIONS.forEach(version -> appender.add(CLIENT.append(KEY).event("Counted", "{}")));
+        for (int written = 0; written < VERSIONS.size(); written += 100) {
+            Append append = CLIENT.append(KEY);
+            for (int i = 0; i < 100; i++) {
+                append.event("Counted", "{}");
+            }
+            append.send();
         }
     }
 
