@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.adapter.testing.TestCluster;
+import io.ridgeline.client.Append;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
