@@ -95,7 +95,6 @@
     <pekko.version>1.7.0</pekko.version>
     <pekko-scala.version>2.13.18</pekko-scala.version>
     <spring-boot.version>4.2.0</spring-boot.version>
-    <slf4j-simple.version>2.0.17</slf4j-simple.version>
 
     <clean-plugin.version>3.5.0</clean-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>

@@ -3,6 +3,7 @@ package io.ridgeline.axon5;
 import io.ridgeline.adapter.Appends;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.Outcome;
 import io.ridgeline.client.QueryConflictException;
 import io.ridgeline.client.RidgelineException;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +40,9 @@ final class Transaction implements EventStorageEngine.AppendTransaction<Object> 
         } catch (RidgelineException e) {
             // In both cases, the remedy is to source again and to decide anew.
             boolean isRejected =
-                    e instanceof QueryConflictException || e.code() == ErrorCode.CONDITION_TOO_WIDE;
+                    e instanceof QueryConflictException
+                            || (e.code() == ErrorCode.CONDITION_TOO_WIDE
+                                    && e.outcome() == Outcome.NOTHING_HAPPENED);
             return CompletableFuture.failedFuture(
                     isRejected ? new AppendEventsTransactionRejectedException(e.getMessage()) : e);
         }

@@ -28,7 +28,8 @@ final class RestoredPositionFeed implements Feed {
     @Override
     public byte @Nullable [] next() {
         byte[] message = messages.next();
-        if (message == null || isChecked) {
+        // An empty message only shows that a long search is still running.
+        if (message == null || message.length == 0 || isChecked) {
             return message;
         }
         // The client knows its cluster only after the first answer.

@@ -379,7 +379,7 @@ public abstract class DurableStorageContract extends EventStorageContract {
             bucket.sync();
             assertThat(log.lastLocks().map(Entry::encoded)).contains(dropped.encoded());
             log.truncateAfter(dropped.index() - 1);
-            append("s");
+            TestEntries.append(log, P, dropped.epoch(), "s", 1);
             assertThat(log.lastLocks().map(Entry::encoded)).contains(kept.encoded());
             bucket.sync();
             reopen();

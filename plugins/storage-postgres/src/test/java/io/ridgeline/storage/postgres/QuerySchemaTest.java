@@ -90,7 +90,7 @@ class QuerySchemaTest {
                 """
                 DROP FUNCTION add_tags, delete_tags, tag_terms, refuse_old_release CASCADE;
                 DROP TABLE event_tag, trimmed_stream CASCADE;
-                DROP INDEX event_key, event_key_type, event_key_sample
+                DROP INDEX entry_locks, event_key, event_key_type, event_key_sample
                 """);
         assertThat(problems()).isEmpty();
         reopen();
