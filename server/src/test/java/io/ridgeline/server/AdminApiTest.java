@@ -59,7 +59,7 @@ class AdminApiTest {
                                 .getPartitionsList()
                                 .stream()
                                 .mapToInt(PartitionStatus::getLogVersion)
-                                .allMatch(version -> version == 2));
+                                .allMatch(version -> version == 4));
     }
 
     @AfterEach
