@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the mixed benchmark and a very short report on a cluster of `ridgeline dev`.
@@ -20,6 +21,7 @@ class BenchReportIT {
     private final Path folder = TestEnvironment.folder(BenchReportIT.class, "dev");
 
     @Test
+    @Tag("long")
     void aReportCoversAllLoadsAndANodeThatIsDown() throws IOException {
         try (Command.Running dev =
                 Command.ridgeline(

@@ -4,6 +4,7 @@ import io.ridgeline.it.chaos.ChaosRun;
 import io.ridgeline.it.process.TestEnvironment;
 import java.nio.file.Path;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs a cluster and its clients while nodes are killed, paused, disconnected, slowed down, wiped
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /// `-Dit.seed=`.
 class ChaosIT {
     @Test
+    @Tag("long")
     void threeNodesKeepTheirPromisesDespiteFaults() throws Exception {
         run("three", 3, TestEnvironment.setting("it.chaos.seconds", 30), false);
     }
@@ -23,6 +25,7 @@ class ChaosIT {
     /// No node has a replica of every partition, so subscriptions to all events read from several
     /// nodes and change between them.
     @Test
+    @Tag("long")
     void moreNodesThanReplicasKeepTheirPromisesDespiteFaults() throws Exception {
         run(
                 "spread",

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs three nodes as separate processes, connected by libp2p.
@@ -62,6 +63,7 @@ class ClusterIT {
 
     /// Like an orchestrator that waits for each node to be ready before it starts the next one.
     @Test
+    @Tag("long")
     void nodesThatStartOneAfterTheOtherFormOneCluster() {
         try (LocalCluster cluster = threeNodes("in-turn")) {
             cluster.logOnFailure(() -> {

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Attacks the cluster port of running nodes, as strangers and as a misbehaving member. The
@@ -295,6 +296,7 @@ class ClusterPortIT {
     }
 
     @Test
+    @Tag("long")
     void aMisbehavingMemberIsDisconnectedAndMayReturn() {
         cluster.logOnFailure(() -> {
             cluster.terminate(3);

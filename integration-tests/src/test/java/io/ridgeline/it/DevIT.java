@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs `ridgeline dev` and `ridgeline identity` as processes, and checks their JSON output and
@@ -23,6 +24,7 @@ class DevIT {
     private final Path folder = TestEnvironment.folder(DevIT.class, "dev");
 
     @Test
+    @Tag("long")
     void devRunsThreeNodesAndRestartsThoseThatDie() throws Exception {
         List<JsonNode> nodes;
         try (Command.Running dev = dev("--base-port", "0", "-Dridgeline.partitions=4").start()) {

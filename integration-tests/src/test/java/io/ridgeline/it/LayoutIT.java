@@ -33,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Adds, replaces and removes nodes under load, as `docs/operations.md` describes. No write fails,
@@ -44,6 +45,7 @@ class LayoutIT {
     private static final int WRITES = 1_000;
 
     @Test
+    @Tag("long")
     void threeNodesGrowToFiveAndAllFoundersLeave() {
         Path folder = TestEnvironment.folder(LayoutIT.class, "manual");
         try (LocalCluster cluster = LocalCluster.withMembersFile(folder, 7, LayoutIT::configure)) {

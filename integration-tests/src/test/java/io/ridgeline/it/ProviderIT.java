@@ -153,7 +153,7 @@ class ProviderIT {
         Outcome refused = launcher().startExpectingFailure();
         assertThat(refused.exit()).isEqualTo(1);
         assertThat(refused.error().get("message").asText())
-                .contains("acme.EveryReplica", "99", "1.");
+                .contains("acme.EveryReplica", "99", "this node has 2.");
     }
 
     @Test

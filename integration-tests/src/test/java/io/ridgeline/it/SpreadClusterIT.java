@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// With four nodes and three replicas, no node has a replica of every partition. Clients can still
@@ -85,6 +86,7 @@ class SpreadClusterIT {
     }
 
     @Test
+    @Tag("long")
     void allEventsAreReadThroughAnyNode() {
         try (LocalCluster cluster = LocalCluster.of(folder, 4).start()) {
             cluster.logOnFailure(() -> {
