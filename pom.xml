@@ -64,9 +64,9 @@
     <japicmp.skip>true</japicmp.skip>
     <!-- JaCoCo prepends its agent here; Surefire and Failsafe read it late. -->
     <argLine/>
-    <!-- Most processes of tests end before the optimizing compiler pays off. -->
+    <!-- Most nodes of tests end before the optimizing compiler pays off. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
-    <test.jvm>${test.jit} -XX:+EnableDynamicAgentLoading --add-opens=java.base/java.lang.invoke=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
+    <test.jvm>-XX:+EnableDynamicAgentLoading --add-opens=java.base/java.lang.invoke=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
 
     <opentelemetry-proto.version>1.5.0-alpha</opentelemetry-proto.version>
     <quarkus.version>3.33.2</quarkus.version>

@@ -11,11 +11,6 @@
   <artifactId>ridgeline-simulation</artifactId>
   <name>Ridgeline :: simulation</name>
 
-  <properties>
-    <!-- These tests compute for long. -->
-    <test.jit/>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.ridgeline</groupId>

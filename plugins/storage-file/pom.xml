@@ -11,11 +11,6 @@
   <artifactId>ridgeline-storage-file</artifactId>
   <name>Ridgeline :: plugins/storage-file</name>
 
-  <properties>
-    <!-- These tests compute for long. -->
-    <test.jit/>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.ridgeline</groupId>

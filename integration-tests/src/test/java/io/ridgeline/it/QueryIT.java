@@ -405,12 +405,9 @@ class QueryIT {
         for (int i = 0; i < 12; i++) {
             append("a", EventData.json("Filler", "1".repeat(140_000))).send();
         }
-        assertThat(isOnDisk(secret, 2) || isOnDisk(secret, 3)).isTrue();
+        awaitOnDisk(secret, true);
         trim("a").keepLast(1).send();
-        Awaitility.await("the purge")
-                .atMost(PATIENCE)
-                .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-                .until(() -> !isOnDisk(secret, 2));
+        awaitOnDisk(secret, false);
 
         coordinateAt(2);
         assertThat(append("a", event).send().position()).isEqualTo(first.position());
@@ -442,6 +439,14 @@ class QueryIT {
             assertThat(names(reader.read(Source.all()))).containsExactly("a12");
             assertThat(reader.range("a", key)).isEqualTo(new StreamRange(12, 12));
         }
+    }
+
+    /// A running node deletes files while they are searched.
+    private void awaitOnDisk(String text, boolean expected) {
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .ignoreExceptionsInstanceOf(UncheckedIOException.class)
+                .until(() -> isOnDisk(text, 2) == expected);
     }
 
     private boolean isOnDisk(String text, int node) {
