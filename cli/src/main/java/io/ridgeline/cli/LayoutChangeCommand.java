@@ -4,6 +4,7 @@ import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.LayoutPlan;
 import io.ridgeline.client.Operations;
 import io.ridgeline.client.RidgelineClient;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,13 +23,18 @@ abstract class LayoutChangeCommand implements Callable<Integer> {
             description = "Change nothing; print the moves, their size and their duration.")
     boolean dryRun;
 
-    @Option(names = "--wait", description = "Print the progress until all replicas have moved.")
+    @Option(names = "--wait", description = "Print the progress until the change is complete.")
     boolean waits;
 
     @SuppressWarnings("NullAway.Init") // set by picocli
     LayoutChangeCommand() {}
 
     abstract LayoutChange change();
+
+    /// {@return the parents of a split or merge}
+    List<Integer> endingPartitions() {
+        return List.of();
+    }
 
     @Override
     public final Integer call() throws InterruptedException {
@@ -43,7 +49,7 @@ abstract class LayoutChangeCommand implements Callable<Integer> {
             Operations operations = client.operations();
             LayoutPlan plan =
                     dryRun ? operations.planLayout(change) : operations.changeLayout(change);
-            printer.plan(plan, dryRun);
+            printer.plan(plan, endingPartitions(), dryRun);
             if (waits) {
                 printer.state(printer.follow(operations, plan.layout().version()));
             } else if (!dryRun && !common.json && !plan.layout().settled()) {

@@ -13,7 +13,7 @@ final class LayoutCommand implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin ServerOptions server = new ServerOptions();
 
-    @Option(names = "--wait", description = "Print the progress until all replicas have moved.")
+    @Option(names = "--wait", description = "Print the progress until all changes are complete.")
     boolean waits;
 
     @SuppressWarnings("NullAway.Init") // set by picocli

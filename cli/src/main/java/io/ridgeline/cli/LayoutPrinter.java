@@ -20,9 +20,16 @@ final class LayoutPrinter {
         this.json = json;
     }
 
-    void plan(LayoutPlan plan, boolean dryRun) {
+    /// @param parents the partitions that the change ends
+    void plan(LayoutPlan plan, List<Integer> parents, boolean dryRun) {
+        List<Integer> children =
+                parents.stream()
+                        .flatMap(parent -> plan.layout().partition(parent).stream())
+                        .flatMap(parent -> parent.children().stream())
+                        .distinct()
+                        .toList();
         if (json) {
-            json(lines -> lines.layoutPlan(plan, dryRun));
+            json(lines -> lines.layoutPlan(plan, children, dryRun));
             return;
         }
         moves(plan.moves());
@@ -32,6 +39,7 @@ final class LayoutPrinter {
                                         dryRun
                                                 ? "dry run: "
                                                 : "layout " + plan.layout().version() + ": ")
+                        + (parents.isEmpty() ? "" : PartitionNumbers.succession(parents, children) + "; ")
                         + summary(plan.moves(), plan.copyTime()));
     }
 
@@ -59,6 +67,7 @@ final class LayoutPrinter {
             List<LayoutStatus.Partition> ofClients =
                     layout.partitions().stream()
                             .filter(each -> each.partition() != LayoutStatus.SYSTEM_PARTITION)
+                            .filter(each -> !each.planned() && !layout.hasEnded(each))
                             .toList();
             Table nodes = new Table("node", "zone", "replicas", "coordinates");
             for (LayoutStatus.Node node : layout.nodes()) {
@@ -73,18 +82,29 @@ final class LayoutPrinter {
                                 .count());
             }
             print(nodes);
-            Table partitions = new Table("partition", "should be on", "is on", "coordinator");
+            Table partitions = new Table("partition", "should be on", "is on", "coordinator", "bucket", "state");
             for (LayoutStatus.Partition each : layout.partitions()) {
                 partitions.row(
                         Integer.toUnsignedString(each.partition()),
                         String.join(",", each.nodes()),
                         orDash(String.join(",", each.members())),
-                        orDash(each.coordinator()));
+                        orDash(each.coordinator()),
+                        each.partition() == LayoutStatus.SYSTEM_PARTITION ? "-" : each.bucket(),
+                        state(layout, each));
             }
             print(partitions);
             moves(layout.remainingMoves());
         }
         state(layout);
+    }
+
+    private static String state(LayoutStatus layout, LayoutStatus.Partition partition) {
+        if (partition.planned()) {
+            return "planned, waits for " + PartitionNumbers.list(partition.parents());
+        } else if (partition.children().isEmpty() || layout.hasEnded(partition)) {
+            return PartitionNumbers.state(partition.children());
+        }
+        return "ending, will continue in " + PartitionNumbers.list(partition.children());
     }
 
     /// Prints one line that says whether a layout is settled.
@@ -111,9 +131,16 @@ final class LayoutPrinter {
         List<String> unknown =
                 layout.partitions().stream()
                         .filter(each -> !layout.settled() && each.coordinator().isEmpty())
+                        .filter(each -> !each.planned())
                         .map(each -> Integer.toUnsignedString(each.partition()))
                         .toList();
+        List<Integer> ending =
+                layout.partitions().stream()
+                        .filter(each -> !each.children().isEmpty() && !layout.hasEnded(each))
+                        .map(LayoutStatus.Partition::partition)
+                        .toList();
         return summary(layout.remainingMoves(), layout.remainingTime())
+                + (ending.isEmpty() ? "" : "; waiting for the end of " + PartitionNumbers.format(ending))
                 + (unknown.isEmpty()
                         ? ""
                         : "; no coordinator of partition " + String.join(", ", unknown))

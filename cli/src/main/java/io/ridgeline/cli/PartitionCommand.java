@@ -15,12 +15,14 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "partition",
-        description = "List, move, verify, repair or recover a partition.",
+        description = "List, move, split, merge, verify, repair or recover a partition.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             PartitionListCommand.class,
             PartitionCommand.Transfer.class,
             MoveCommand.class,
+            SplitCommand.class,
+            MergeCommand.class,
             ReplicaCommand.Sync.class,
             ReplicaCommand.Drain.class,
             ReplicaCommand.Return.class,

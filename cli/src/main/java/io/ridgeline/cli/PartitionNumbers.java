@@ -35,4 +35,20 @@ final class PartitionNumbers {
         }
         return (partitions.size() == 1 ? "partition " : "partitions ") + String.join(", ", ranges);
     }
+
+    /// {@return the parents or the children of a partition, such as `4 and 5`}
+    static String list(List<Integer> relatives) {
+        return String.join(" and ", relatives.stream().map(Integer::toUnsignedString).toList());
+    }
+
+    /// {@return the state of a partition that has begun, for a table}
+    static String state(List<Integer> children) {
+        return children.isEmpty() ? "live" : "ended, continues in " + list(children);
+    }
+
+    /// {@return a split or merge, such as `partition 1 continues in 4 and 5`}
+    static String succession(List<Integer> parents, List<Integer> children) {
+        return (parents.size() == 1 ? "partition %s continues in %s" : "partitions %s continue in %s")
+                .formatted(list(parents), list(children));
+    }
 }

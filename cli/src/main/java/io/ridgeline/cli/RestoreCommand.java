@@ -24,7 +24,7 @@ import picocli.CommandLine.ParameterException;
         description = "Restore a backup into a new cluster.",
         footer = {
             "",
-            "The cluster needs as many partitions as the original one, and must have no events. It refuses clients until the restore is finished. If the command is interrupted, repeat it."
+            "The cluster needs as many partitions as the original one was founded with, and must have no events. Splits and merges are repeated. It refuses clients until the restore is finished. If the command is interrupted, repeat it."
         })
 final class RestoreCommand extends BackupSubcommand {
     @Mixin ServerOptions server = new ServerOptions();

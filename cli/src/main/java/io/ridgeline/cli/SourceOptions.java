@@ -1,10 +1,12 @@
 package io.ridgeline.cli;
 
 import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.Lineage;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Tag;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -97,19 +99,25 @@ final class SourceOptions {
     }
 
     /// {@return the position just before a sequence in every partition, or the end of partitions
-    /// that are shorter}
+    /// that are shorter} It omits the descendants of longer ones, since they would imply their end.
     static Position before(RidgelineClient client, long sequence) {
         TreeMap<Integer, Position.Place> places = new TreeMap<>();
         if (sequence > 0) {
-            for (int partition : client.partitions()) {
+            Lineage lineage = client.lineage();
+            List<Integer> longer = new ArrayList<>();
+            for (int partition : lineage.partitions()) {
                 try (EventIterator last =
                         client.read(Source.partition(partition)).backward().limit(1).iterator()) {
                     if (last.hasNext()) {
                         long end = last.next().sequence();
                         places.put(partition, new Position.Place(0, Math.min(sequence - 1, end)));
+                        if (end >= sequence) {
+                            longer.add(partition);
+                        }
                     }
                 }
             }
+            places.keySet().removeAll(lineage.descendantsOf(longer));
         }
         return new Position(null, places);
     }

@@ -132,10 +132,16 @@ final class StatusCommand implements Callable<Integer> {
                     "%,d".formatted(partition.watermark() + 1),
                     partition.unconfirmedEntries(),
                     partition.role().toLowerCase(Locale.ROOT),
-                    String.join(" ", partition.replicas()));
+                    String.join(" ", partition.replicas())
+                            + (partition.children().isEmpty()
+                                    ? ""
+                                    : " (" + PartitionNumbers.state(partition.children()) + ")"));
         }
         partitions.lines(style).forEach(terminal::line);
-        terminal.line("%,d events in %,d partitions".formatted(events, status.partitions().size()));
+        long ended = status.partitions().stream().filter(it -> !it.children().isEmpty()).count();
+        terminal.line(
+                "%,d events in %,d partitions".formatted(events, status.partitions().size())
+                        + (ended == 0 ? "" : ", %,d of them ended".formatted(ended)));
         print(findings, terminal);
         if (terminal.outIsTerminal()) {
             terminal.line(

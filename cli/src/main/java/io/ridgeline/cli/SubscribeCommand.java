@@ -22,7 +22,7 @@ import picocli.CommandLine.ParentCommand;
         footer = {
             "",
             "Resumes by itself after a lost connection. Runs until it is stopped, unless "
-                    + "--count or --until-live is given."
+                    + "--count or --until-live is given, or the --partition is split or merged."
         })
 final class SubscribeCommand implements Callable<Integer> {
     @ParentCommand Ridgeline ridgeline;
@@ -82,7 +82,7 @@ final class SubscribeCommand implements Callable<Integer> {
             source.types.forEach(builder::type);
             source.tags.forEach(tag -> builder.tag(tag.key(), tag.value()));
             Printing printing =
-                    new Printing(new EventPrinter(terminal, common.json), most, untilLive);
+                    new Printing(terminal, common.json, most, untilLive);
             try (Subscription subscription = builder.start(printing)) {
                 var _ = printing.end.thenRun(subscription::close);
                 subscription.done().get();
@@ -97,12 +97,14 @@ final class SubscribeCommand implements Callable<Integer> {
     private static final class Printing implements EventHandler {
         final java.util.concurrent.CompletableFuture<@Nullable Void> end =
                 new java.util.concurrent.CompletableFuture<>();
+        private final Terminal terminal;
         private final EventPrinter printer;
         private final boolean untilLive;
         private long remaining;
 
-        Printing(EventPrinter printer, long most, boolean untilLive) {
-            this.printer = printer;
+        Printing(Terminal terminal, boolean json, long most, boolean untilLive) {
+            this.terminal = terminal;
+            this.printer = new EventPrinter(terminal, json);
             this.remaining = most;
             this.untilLive = untilLive;
         }
@@ -123,6 +125,15 @@ final class SubscribeCommand implements Callable<Integer> {
             if (remaining == 0) {
                 end.complete(null);
             }
+        }
+
+        /// Standard output has only events, so that it can be imported.
+        @Override
+        public void onPartitionEnded(int partition, List<Integer> children) {
+            terminal.err()
+                    .println(
+                            "partition %d has ended; its keys continue in %s"
+                                    .formatted(partition, PartitionNumbers.list(children)));
         }
 
         @Override

@@ -5,8 +5,11 @@ import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.client.internal.FeedFactory;
+import io.ridgeline.client.internal.PartitionEnds;
 import java.time.Instant;
-import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -22,41 +25,81 @@ final class Bounds {
     }
 
     StreamRange range(Source stream) {
-        GetBoundsResponse bounds = RidgelineClient.await(ask(stream));
+        GetBoundsResponse bounds = of(stream);
         return new StreamRange(bounds.getFirstVersion(), bounds.getNextVersion() - 1);
     }
 
+    GetBoundsResponse of(Source source) {
+        return RidgelineClient.await(ask(source));
+    }
+
     Position end(Source source) {
+        return source instanceof Source.Everything
+                ? endOfAll(new PartitionEnds())
+                : position(of(source).getEnd());
+    }
+
+    private Position position(PartitionPosition end) {
+        return position(end.getPartition(), end.getHistory(), end.getSequence());
+    }
+
+    Position position(int partition, int history, long sequence) {
+        return new Position(
+                client.clusterId(),
+                new TreeMap<>(Map.of(partition, new Position.Place(history, sequence))));
+    }
+
+    /// Also asks the children that the routing does not name yet.
+    ///
+    /// @param ends receives the ends of partitions
+    private Position endOfAll(PartitionEnds ends) {
         SortedMap<Integer, Position.Place> places = new TreeMap<>();
-        for (CompletableFuture<GetBoundsResponse> answer :
-                parts(source).stream().map(this::ask).toList()) {
-            PartitionPosition end = RidgelineClient.await(answer).getEnd();
-            places.put(end.getPartition(), new Position.Place(end.getHistory(), end.getSequence()));
+        Set<Integer> left = client.partitions();
+        while (!left.isEmpty()) {
+            left.forEach(feeds.refresher()::notePartition);
+            for (CompletableFuture<GetBoundsResponse> answer :
+                    left.stream().map(Source::partition).map(this::ask).toList()) {
+                GetBoundsResponse bounds = RidgelineClient.await(answer);
+                places.putAll(position(bounds.getEnd()).partitions());
+                if (bounds.hasEnded()) {
+                    ends.add(bounds.getEnded());
+                }
+            }
+            left = ends.begun().partitions();
+            left.removeAll(places.keySet());
         }
         return new Position(client.clusterId(), places);
     }
 
     Position positionAt(Source source, Instant time) {
-        Position end = end(source);
+        if (!(source instanceof Source.Everything)) {
+            Position end = end(source);
+            return beforeFirst(source, time, end).orElse(end);
+        }
+        PartitionEnds ends = new PartitionEnds();
+        Position end = endOfAll(ends);
+        Lineage children = ends.begun();
         SortedMap<Integer, Position.Place> places = new TreeMap<>(end.partitions());
-        for (Source part : parts(source)) {
-            client.read(part)
-                    .since(time)
-                    .atLeast(end)
-                    .first()
-                    .ifPresent(event ->
-                            places.put(
-                                    event.partition(),
-                                    new Position.Place(event.history(), event.sequence() - 1)));
+        for (int partition : end.partitions().keySet()) {
+            if (places.containsKey(partition)) {
+                beforeFirst(Source.partition(partition), time, end)
+                        .ifPresent(found -> {
+                            places.putAll(found.partitions());
+                            // A descendant would imply the rest of this partition.
+                            places.keySet().removeAll(children.descendantsOf(Set.of(partition)));
+                        });
+            }
         }
         return new Position(end.cluster(), places);
     }
 
-    /// {@return one source for each partition}
-    private List<Source> parts(Source source) {
-        return source instanceof Source.Everything
-                ? client.partitions().stream().map(Source::partition).toList()
-                : List.of(source);
+    /// {@return the position just before the first event at or after a time}
+    private Optional<Position> beforeFirst(Source source, Instant time, Position end) {
+        return client.read(source)
+                .since(time)
+                .atLeast(end)
+                .first()
+                .map(event -> position(event.partition(), event.history(), event.sequence() - 1));
     }
 
     private CompletableFuture<GetBoundsResponse> ask(Source source) {

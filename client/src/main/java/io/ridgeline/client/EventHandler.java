@@ -27,8 +27,15 @@ public interface EventHandler {
     default void onCheckpoint(Position position) {}
 
     /// Called when all events that existed at the start have been delivered, and new ones follow.
-    /// May be called again after a lost connection.
+    /// May be called again after a lost connection, a split or a merge.
     ///
     /// @param position the position to resume from
     default void onCaughtUp(Position position) {}
+
+    /// Called after the last event of a [Source#partition] that was split or merged. The
+    /// subscription then ends. Other sources follow the children by themselves.
+    ///
+    /// @param children the partitions that continue its keys: two after a split. After a merge
+    ///   there is one, which must be read after both of its parents to keep the order of each key
+    default void onPartitionEnded(int partition, List<Integer> children) {}
 }

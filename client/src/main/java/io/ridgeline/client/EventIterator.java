@@ -5,6 +5,7 @@ import static io.ridgeline.api.v1.ReadResponse.EVENTS_FIELD_NUMBER;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.ReadResponse;
+import io.ridgeline.api.v1.SubscribeFrame.PartitionEnded;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.client.internal.Cursor;
@@ -84,6 +85,10 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
                 }
                 if (field == ReadResponse.POSITION_FIELD_NUMBER) {
                     cursor.acceptSearched(PartitionPosition.parseFrom(current.bytes()));
+                    continue;
+                }
+                if (field == ReadResponse.ENDED_FIELD_NUMBER) {
+                    cursor.ends().add(PartitionEnded.parseFrom(current.bytes()));
                     continue;
                 }
                 if (field != EVENTS_FIELD_NUMBER) {

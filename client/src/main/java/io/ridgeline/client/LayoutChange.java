@@ -3,9 +3,11 @@ package io.ridgeline.client;
 import io.ridgeline.api.v1.AddNode;
 import io.ridgeline.api.v1.Balance;
 import io.ridgeline.api.v1.ChangeLayoutRequest;
+import io.ridgeline.api.v1.MergePartitions;
 import io.ridgeline.api.v1.MoveReplica;
 import io.ridgeline.api.v1.RemoveNode;
 import io.ridgeline.api.v1.ReplaceNode;
+import io.ridgeline.api.v1.SplitPartition;
 import java.util.List;
 
 /// A change of the layout, for [Operations#changeLayout] and [Operations#planLayout]. Immutable.
@@ -64,6 +66,43 @@ public final class LayoutChange {
                                         .setPartition(partition)
                                         .setFrom(from)
                                         .setTo(to)));
+    }
+
+    /// {@return a change that ends a partition, and continues its keys in two new ones}
+    ///
+    /// @param partition the number of the parent
+    public static LayoutChange split(int partition) {
+        return new LayoutChange(
+                ChangeLayoutRequest.newBuilder()
+                        .setSplitPartition(SplitPartition.newBuilder().setPartition(partition)));
+    }
+
+    /// {@return a change that ends two partitions of a bucket, and continues their keys in a new
+    /// one}
+    ///
+    /// @param first the parent on whose nodes the child begins
+    /// @param second the other parent, which moves there first
+    public static LayoutChange merge(int first, int second) {
+        return new LayoutChange(
+                ChangeLayoutRequest.newBuilder()
+                        .setMergePartitions(
+                                MergePartitions.newBuilder().setFirst(first).setSecond(second)));
+    }
+
+    /// {@return this split or merge, with a chosen number for its first child} A restore needs it.
+    ///
+    /// @param number above all numbers in use; the second child of a split gets the next one
+    /// @throws IllegalStateException for other changes
+    public LayoutChange firstChild(int number) {
+        ChangeLayoutRequest.Builder numbered = request.toBuilder();
+        if (request.hasSplitPartition()) {
+            numbered.getSplitPartitionBuilder().setFirstChild(number);
+        } else if (request.hasMergePartitions()) {
+            numbered.getMergePartitionsBuilder().setChild(number);
+        } else {
+            throw new IllegalStateException("only a split or a merge has children");
+        }
+        return new LayoutChange(numbered);
     }
 
     /// {@return this change, but refused unless the layout has a version}

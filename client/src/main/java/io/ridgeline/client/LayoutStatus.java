@@ -4,6 +4,7 @@ import io.ridgeline.api.v1.Layout;
 import io.ridgeline.api.v1.ReplicaMove;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// The nodes that should hold each partition, and how far the cluster is from that.
 ///
@@ -12,7 +13,8 @@ import java.util.List;
 /// @param partitions sorted by number, with [#SYSTEM_PARTITION] last
 /// @param remainingMoves the moves that are not complete, in the partitions that have a coordinator
 /// @param remainingTime the estimated time to copy their bytes
-/// @param settled whether all moves are known to be complete, so that removed nodes can be stopped
+/// @param settled whether all moves, splits and merges are known to be complete, so that removed
+///   nodes can be stopped
 public record LayoutStatus(
         long version,
         List<Node> nodes,
@@ -30,6 +32,18 @@ public record LayoutStatus(
         remainingMoves = List.copyOf(remainingMoves);
     }
 
+    /// {@return the partition with a number; empty if there is none}
+    public Optional<Partition> partition(int number) {
+        return partitions.stream().filter(each -> each.partition() == number).findFirst();
+    }
+
+    /// {@return whether a partition has handed its keys on to its children}
+    public boolean hasEnded(Partition parent) {
+        return parent.children().stream()
+                .flatMap(child -> partition(child).stream())
+                .anyMatch(child -> !child.planned());
+    }
+
     /// A node that may hold partitions.
     ///
     /// @param node its name
@@ -43,12 +57,25 @@ public record LayoutStatus(
     /// @param nodes the nodes that should hold it, the preferred coordinator first
     /// @param coordinator the node that coordinates it now; empty if none is known
     /// @param members the nodes that count towards its quorums now; empty without a coordinator
+    /// @param parents the partitions whose keys it continues, or will continue
+    /// @param children the partitions that continue its keys, or will continue them
+    /// @param planned whether it waits for its parents to end, which take the writes until then
+    /// @param bucket only partitions of the same bucket can be merged
     public record Partition(
-            int partition, List<String> nodes, String coordinator, List<String> members) {
+            int partition,
+            List<String> nodes,
+            String coordinator,
+            List<String> members,
+            List<Integer> parents,
+            List<Integer> children,
+            boolean planned,
+            int bucket) {
         /// Copies the lists.
         public Partition {
             nodes = List.copyOf(nodes);
             members = List.copyOf(members);
+            parents = List.copyOf(parents);
+            children = List.copyOf(children);
         }
     }
 
@@ -76,7 +103,7 @@ public record LayoutStatus(
                                         it.getPartition(),
                                         it.getNodesList(),
                                         it.getCoordinator(),
-                                        it.getMembersList()))
+                                        it.getMembersList(), it.getParentsList(), it.getChildrenList(), it.getPlanned(), it.getBucket()))
                         .toList(),
                 message.getRemainingMovesList().stream().map(Move::of).toList(),
                 Duration.ofMillis(message.getRemainingMillis()),

@@ -40,6 +40,7 @@ public record NodeStatus(
     /// @param role the role of the answering node
     /// @param unconfirmedEntries the number of entries beyond the watermark on the answering node
     /// @param logVersion the version that its log uses; 0 if the answering node does not know it
+    /// @param children the partitions that continue its keys; empty unless it has ended
     public record Partition(
             int partition,
             String coordinator,
@@ -48,10 +49,12 @@ public record NodeStatus(
             List<String> replicas,
             String role,
             long unconfirmedEntries,
-            int logVersion) {
-        /// Copies the list.
+            int logVersion,
+            List<Integer> children) {
+        /// Copies the lists.
         public Partition {
             replicas = List.copyOf(replicas);
+            children = List.copyOf(children);
         }
     }
 
@@ -93,7 +96,7 @@ public record NodeStatus(
                                         it.getReplicasList(),
                                         it.getRole(),
                                         it.getUnconfirmedEntries(),
-                                        it.getLogVersion()))
+                                        it.getLogVersion(), it.getChildrenList()))
                         .toList(),
                 message.getMembersList().stream()
                         .map(it ->

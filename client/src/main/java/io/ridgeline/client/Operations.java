@@ -9,6 +9,7 @@ import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SyncReplicaRequest;
 import io.ridgeline.api.v1.TransferPartitionRequest;
+import io.ridgeline.client.internal.ClusterMapRefresher;
 import io.ridgeline.client.internal.UnaryCalls;
 import java.util.List;
 import java.util.SortedMap;
@@ -24,8 +25,10 @@ import java.util.function.Consumer;
 public final class Operations {
     private final RidgelineClient client;
     private final UnaryCalls unaryCalls;
+    private final ClusterMapRefresher refresher;
 
-    Operations(RidgelineClient client, UnaryCalls unaryCalls) {
+    Operations(RidgelineClient client, UnaryCalls unaryCalls, ClusterMapRefresher refresher) {
+        this.refresher = refresher;
         this.client = client;
         this.unaryCalls = unaryCalls;
     }
@@ -35,11 +38,16 @@ public final class Operations {
         // Refreshes the routing, since the nodes that the client knows may be about to leave.
         client.partitions();
 
-        return LayoutStatus.of(
-                RidgelineClient.await(
-                        unaryCalls.askAny(
-                                AdminGrpc.getGetLayoutMethod(),
-                                GetLayoutRequest.getDefaultInstance())));
+        LayoutStatus layout =
+                LayoutStatus.of(
+                        RidgelineClient.await(
+                                unaryCalls.askAny(
+                                        AdminGrpc.getGetLayoutMethod(),
+                                        GetLayoutRequest.getDefaultInstance())));
+        layout.partitions().stream()
+                .filter(each -> !each.parents().isEmpty() && !each.planned())
+                .forEach(child -> refresher.notePartition(child.partition()));
+        return layout;
     }
 
     /// {@return the effect that a change would have} Changes nothing.
@@ -206,7 +214,7 @@ public final class Operations {
     /// @param reason the reason, which is stored; at most 500 characters
     public void skip(int partition, Position.Place place, String reason) {
         RidgelineClient.await(
-                unaryCalls.command(
+                unaryCalls.commandOnEvent(
                         AdminGrpc.getSkipEventMethod(),
                         SkipEventRequest.newBuilder()
                                 .setPartition(partition)

@@ -1,5 +1,6 @@
 package io.ridgeline.client;
 
+import io.ridgeline.client.internal.FeedFactory;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,10 +19,12 @@ import java.util.Optional;
 /// [Read#matching].
 public final class PartitionKey {
     private final RidgelineClient client;
+    private final FeedFactory feeds;
     private final Source source;
 
-    PartitionKey(RidgelineClient client, String key) {
+    PartitionKey(RidgelineClient client, FeedFactory feeds, String key) {
         this.client = client;
+        this.feeds = feeds;
         this.source = Source.key(key);
     }
 
@@ -41,9 +44,14 @@ public final class PartitionKey {
         }
     }
 
-    /// {@return the first event, in partition order, that happened at or after a time} See
+    /// {@return the first event, in the order of the key, that happened at or after a time} See
     /// [Read#since] for its cost.
     public Optional<RecordedEvent> firstAt(Instant time) {
         return client.read(source).since(time).first();
+    }
+
+    /// {@return a new converter between the positions of this key and its offsets} Does not block.
+    public KeyOffsets offsets() {
+        return new KeyOffsets(client, feeds, source);
     }
 }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param cluster the id of the cluster; null if it is not known, and is not to be checked
 /// @param partitions per partition the last sequence that was seen; those that are not named are at
-///   their beginning
+///   their beginning. However, a place in the child of a split or merge, even before its first
+///   event, implies that all of its ancestors were seen to their end
 public record Position(@Nullable UUID cluster, SortedMap<Integer, Place> partitions) {
     /// Before the first event of every partition.
     public static final Position START = new Position(null, new TreeMap<>());

@@ -22,6 +22,7 @@ import java.util.SortedSet;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -48,9 +49,10 @@ public final class Read {
         this.source = source;
     }
 
-    /// Starts at a version of the stream or a sequence of the partition, inclusive.
+    /// Starts at a version of the stream, an [offset][KeyOffsets] of the key or a sequence of the
+    /// partition, inclusive.
     ///
-    /// @param first the first version or sequence, from 0
+    /// @param first the first version, offset or sequence, from 0
     /// @throws IllegalStateException for [Source#all], which needs [#after]
     public Read from(long first) {
         if (source instanceof Source.Everything) {
@@ -265,14 +267,14 @@ public final class Read {
     }
 
     private Position visible() {
-        Integer partition = null;
+        IntPredicate isRead = any -> true;
         if (source instanceof Source.OneStream one) {
-            partition = feeds.nodes().map().partitionOf(Slots.slotOf(one));
+            isRead = feeds.nodes().map().mayHold(Slots.slotOf(one));
         } else if (source instanceof Source.OneKey one) {
-            partition = feeds.nodes().map().partitionOf(Slots.slotOf(one.partitionKey()));
+            isRead = feeds.nodes().map().mayHold(Slots.slotOf(one.partitionKey()));
         } else if (source instanceof Source.OnePartition one) {
-            partition = one.partition();
+            isRead = each -> each == one.partition();
         }
-        return feeds.session().including(partition, atLeast);
+        return feeds.session().including(isRead, atLeast);
     }
 }

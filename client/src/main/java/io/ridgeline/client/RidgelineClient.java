@@ -100,7 +100,6 @@ public final class RidgelineClient implements AutoCloseable {
     private static final boolean EPOLL = Epoll.isAvailable();
 
     private final ClusterIdentity cluster = new ClusterIdentity();
-    private final SessionPosition session = new SessionPosition(cluster);
     private final EventLoopGroup group;
     private final ClientOptions options;
     private final Nodes nodes;
@@ -121,13 +120,14 @@ public final class RidgelineClient implements AutoCloseable {
         this.nodes = new Nodes(servers, this::connectNode);
         this.unaryCalls = new UnaryCalls(loop, nodes, options);
         this.refresher = new ClusterMapRefresher(loop, nodes, unaryCalls);
+        SessionPosition session = new SessionPosition(cluster, refresher::notePartition);
         this.feeds = new FeedFactory(nodes, options, unaryCalls, refresher, session);
         this.lookup = new EventLookup(loop, unaryCalls, nodes, refresher, options, session);
         InFlightLimit limit =
                 new InFlightLimit(options.inFlightBytesMax(), options.inFlightCountMax());
         this.dispatcher = new AppendDispatcher(loop, nodes, refresher, options, limit, session);
         this.appends = new AppendQueue(loop, dispatcher, limit);
-        this.operations = new Operations(this, unaryCalls);
+        this.operations = new Operations(this, unaryCalls, refresher);
     }
 
     private Node connectNode(String address) {
@@ -213,7 +213,7 @@ public final class RidgelineClient implements AutoCloseable {
 
     /// {@return the queries on the events of a partition key}
     public PartitionKey key(String partitionKey) {
-        return new PartitionKey(this, partitionKey);
+        return new PartitionKey(this, feeds, partitionKey);
     }
 
     /// Starts to build a request that deletes the oldest events of a stream.
@@ -239,7 +239,8 @@ public final class RidgelineClient implements AutoCloseable {
     /// cost.
     ///
     /// @return in each partition of the source, the position just before its first event at or
-    ///   after the time, or else its end
+    ///   after the time, or else its end. The descendants of a partition with such an event are
+    ///   replayed from their beginning
     public Position positionAt(Source source, Instant time) {
         return new Bounds(this, feeds).positionAt(source, time);
     }
@@ -300,9 +301,14 @@ public final class RidgelineClient implements AutoCloseable {
         return StreamPage.of(await(unaryCalls.askAny(AdminGrpc.getListStreamsMethod(), request)));
     }
 
-    /// {@return the numbers of all partitions of the cluster}
+    /// {@return the numbers of all partitions of the cluster, including those that have ended}
     public SortedSet<Integer> partitions() {
-        return await(refresher.fetch().thenApply(ClusterMap::partitions));
+        return lineage().partitions();
+    }
+
+    /// {@return all partitions, with the splits and merges that the answering node knows}
+    public Lineage lineage() {
+        return await(refresher.fetch().thenApply(ClusterMap::lineage));
     }
 
     /// {@return the state of the first node that answers, and of the cluster as it sees it}

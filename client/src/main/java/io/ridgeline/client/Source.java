@@ -19,20 +19,22 @@ public sealed interface Source {
         return new OneStream(stream, partitionKey.equals(stream) ? "" : partitionKey);
     }
 
-    /// {@return the events of all streams of a partition key, in the order of their sequences} A
+    /// {@return the events of all streams of a partition key, in the order of their offsets} A
     /// [Query] on them is looked up in an index.
     static Source key(String partitionKey) {
         return new OneKey(partitionKey);
     }
 
-    /// {@return the events of a partition, in the order of their sequences}
+    /// {@return the events of a partition, in the order of their sequences} It ends when it is
+    /// split or merged.
     ///
     /// @param partition its number
     static Source partition(int partition) {
         return new OnePartition(partition);
     }
 
-    /// {@return all events, ordered within each partition, but not between partitions}
+    /// {@return all events, ordered within each partition, but not between partitions} The
+    /// children of a split or merge follow their parents, so each key keeps its order.
     static Source all() {
         return Everything.INSTANCE;
     }

@@ -13,20 +13,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /// A running subscription. After a lost connection, it resumes behind the last delivered event, at
 /// the same or another server, without gaps or duplicates. It ends when it is closed, when the
-/// handler throws an exception, when its partition ends, or when retrying cannot help: see [#done].
+/// handler throws an exception, when retrying cannot help, or when the partition of a
+/// [Source#partition] ends: see [#done]. Other sources follow splits and merges.
 public final class Subscription implements AutoCloseable {
     private final Feed feed;
     private final Cursor cursor;
     private final EventHandler handler;
     private final Consumer<Position> onHandled;
+    private final IntConsumer onChild;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private volatile Position position;
     private volatile boolean closing;
 
-    Subscription(Feed feed, Cursor cursor, EventHandler handler, Consumer<Position> onHandled) {
+    Subscription(Feed feed, Cursor cursor, EventHandler handler, Consumer<Position> onHandled, IntConsumer onChild) {
+        this.onChild = onChild;
         this.onHandled = onHandled;
         this.feed = feed;
         this.cursor = cursor;
@@ -90,11 +94,21 @@ public final class Subscription implements AutoCloseable {
                 }
                 yield true;
             }
-            // The streams continue in other partitions, which a subscription to all events follows.
-            case PARTITION_ENDED -> !(cursor.source instanceof Source.OnePartition);
+            case PARTITION_ENDED -> onEnded(frame.getPartitionEnded());
             case EVENTS, FRAME_NOT_SET ->
                     throw new MalformedProtoException("a frame of an unknown kind, field " + field);
         };
+    }
+
+    /// @return whether the subscription continues with the children
+    private boolean onEnded(SubscribeFrame.PartitionEnded ended) {
+        cursor.ends().add(ended);
+        if (!(cursor.source instanceof Source.OnePartition)) {
+            return true;
+        }
+        ended.getChildrenList().forEach(onChild::accept);
+        handler.onPartitionEnded(ended.getPartition(), ended.getChildrenList());
+        return false;
     }
 
     private void onEvents(byte[] bytes, ProtoReader reader) {

@@ -45,9 +45,10 @@ public final class SubscriptionBuilder {
         this.source = source;
     }
 
-    /// Starts at a version of the stream or a sequence of the partition, inclusive.
+    /// Starts at a version of the stream, an [offset][KeyOffsets] of the key or a sequence of the
+    /// partition, inclusive.
     ///
-    /// @param first the first version or sequence, from 0
+    /// @param first the first version, offset or sequence, from 0
     /// @throws IllegalStateException for [Source#all], which needs [#after]
     public SubscriptionBuilder from(long first) {
         if (source instanceof Source.Everything) {
@@ -170,7 +171,7 @@ public final class SubscriptionBuilder {
                     }
                 };
         Feed feed = feeds.open(cursor, requests, true);
-        Subscription subscription = new Subscription(feed, cursor, handler, handled::set);
+        Subscription subscription = new Subscription(feed, cursor, handler, handled::set, feeds.refresher()::notePartition);
         try {
             executor.execute(subscription::run);
         } catch (Throwable e) {

@@ -184,7 +184,10 @@ public final class WholeTransactions implements EventHandler {
                 .flatMap(Deque::stream)
                 .distinct()
                 .flatMap(group -> group.events.stream())
-                .sorted(Comparator.comparingLong(RecordedEvent::sequence))
+                // The order of each key: a child has a higher number than its parents.
+                .sorted(
+                        Comparator.comparingInt(RecordedEvent::partition)
+                                .thenComparingLong(RecordedEvent::sequence))
                 .forEach(held ->
                         checkpoint
                                 .append(SEPARATOR)

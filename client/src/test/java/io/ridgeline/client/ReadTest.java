@@ -209,7 +209,7 @@ class ReadTest {
         List<String> lines = new ArrayList<>();
         Cursor cursor =
                 new Cursor(
-                        new SessionPosition(new ClusterIdentity()),
+                        new SessionPosition(new ClusterIdentity(), partition -> {}),
                         Source.stream("s"),
                         0L,
                         Position.START,

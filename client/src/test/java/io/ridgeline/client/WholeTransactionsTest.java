@@ -22,12 +22,16 @@ class WholeTransactionsTest {
 
     /// @param transaction the value of the tag; empty for none
     private void arrive(String key, String transaction) {
-        var event = io.ridgeline.api.v1.RecordedEvent.newBuilder().setStream(key);
+        whole.onEvent(event(key, transaction, 0, 0));
+    }
+
+    private static RecordedEvent event(String key, String transaction, int partition, long sequence) {
+        var event = io.ridgeline.api.v1.RecordedEvent.newBuilder().setStream(key).setPartition(partition).setSequence(sequence);
         if (!transaction.isEmpty()) {
             event.addTagsBuilder().setKey(TransactionTag.KEY).setValue(transaction);
         }
         byte[] bytes = event.build().toByteArray();
-        whole.onEvent(new RecordedEvent(bytes, 0, bytes.length));
+        return new RecordedEvent(bytes, 0, bytes.length);
     }
 
     @Test
@@ -50,6 +54,27 @@ class WholeTransactionsTest {
         whole.onCheckpoint(Position.START);
         assertThatThrownBy(() -> whole.onCaughtUp(Position.START))
                 .hasMessageContaining("have not arrived");
+    }
+
+    @Test
+    void aCheckpointListsTheHeldEventsOfAParentBeforeThoseOfItsChild() {
+        List<String> checkpoints = new ArrayList<>();
+        WholeTransactions held =
+                new WholeTransactions(
+                        Position.START,
+                        new WholeTransactions.Handler() {
+                            @Override
+                            public void onEvents(List<RecordedEvent> events) {}
+
+                            @Override
+                            public void onCheckpoint(String checkpoint) {
+                                checkpoints.add(checkpoint);
+                            }
+                        });
+        held.onEvent(event("a", "first/2/2", 0, 9));
+        held.onEvent(event("a", "", 4, 0));
+        held.onCheckpoint(Position.parse("4:0:0"));
+        assertThat(checkpoints).containsExactly("4:0:0;0:0:9;4:0:0");
     }
 
     @Test

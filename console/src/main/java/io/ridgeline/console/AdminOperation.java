@@ -63,6 +63,9 @@ final class AdminOperation {
                             LayoutChange.move(
                                     parameters.partition(), node(), parameters.required("to")));
             case "balance" -> changeLayout(LayoutChange.balance());
+            case "split" ->
+                    endPartition(parameters.partition(), LayoutChange.split(parameters.partition()));
+            case "merge" -> merge(parameters.partitions());
             case "upgrade" -> finishUpgrade();
             case "skip" -> skip();
             case "recover" -> recover();
@@ -149,7 +152,7 @@ final class AdminOperation {
         return states.toString();
     }
 
-    private void changeLayout(LayoutChange change) {
+    private LayoutStatus changeLayout(LayoutChange change) {
         long version = dryRun ? operations.layout().version() : parameters.number("token");
         token = Long.toString(version);
         LayoutPlan plan =
@@ -171,6 +174,29 @@ final class AdminOperation {
                                             move.from().isEmpty() ? "new replica" : move.from(),
                                             move.to().isEmpty() ? "deleted" : move.to(),
                                             move.bytes())));
+        }
+        return plan.layout();
+    }
+
+    private void merge(List<Integer> parents) {
+        if (parents.size() != 2) {
+            throw new IllegalArgumentException("a merge has two partitions; enter both numbers");
+        }
+        endPartition(parents.getFirst(), LayoutChange.merge(parents.getFirst(), parents.getLast()));
+    }
+
+    private void endPartition(int parent, LayoutChange change) {
+        LayoutStatus layout = changeLayout(change);
+        for (int child : layout.partition(parent).orElseThrow().children()) {
+            List<String> parents =
+                    layout.partition(child).orElseThrow().parents().stream()
+                            .map(String::valueOf)
+                            .toList();
+            steps.add(
+                    about(
+                            child,
+                            (parents.size() == 1 ? "continues half of the keys of " : "continues the keys of ")
+                                    + String.join(" and ", parents)));
         }
     }
 

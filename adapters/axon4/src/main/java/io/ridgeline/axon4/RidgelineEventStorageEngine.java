@@ -2,6 +2,7 @@ package io.ridgeline.axon4;
 
 import io.ridgeline.adapter.PagedRead;
 import io.ridgeline.adapter.SubscriptionBuffer;
+import io.ridgeline.client.KeyOffsets;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
@@ -39,6 +40,7 @@ public final class RidgelineEventStorageEngine extends AbstractEventStorageEngin
 
     private final RidgelineClient client;
     private final String context;
+    private final KeyOffsets offsets;
     private final AggregateStreams aggregates;
     private final Snapshots snapshots;
 
@@ -46,6 +48,7 @@ public final class RidgelineEventStorageEngine extends AbstractEventStorageEngin
         super(builder);
         client = builder.client;
         context = builder.context;
+        offsets = client.key(context).offsets();
         aggregates = new AggregateStreams(client, context);
         snapshots = new Snapshots(client, context);
     }
@@ -95,19 +98,19 @@ public final class RidgelineEventStorageEngine extends AbstractEventStorageEngin
     @Override
     protected Stream<? extends TrackedEventData<?>> readEventData(
             @Nullable TrackingToken token, boolean mayBlock) {
-        TrackingCursor cursor = new TrackingCursor(client, context, token);
-        return PagedRead.ofKey(client, context, Query.all(), cursor.firstSequence()).stream()
+        TrackingCursor cursor = new TrackingCursor(client, context, offsets, token);
+        return PagedRead.ofKey(client, context, offsets, Query.all(), cursor.firstOffset()).stream()
                 .map(event -> cursor.advance(event, getEventSerializer()));
     }
 
     TrackingEventStream subscribe(@Nullable TrackingToken token) {
-        TrackingCursor cursor = new TrackingCursor(client, context, token);
+        TrackingCursor cursor = new TrackingCursor(client, context, offsets, token);
         Serializer serializer = getEventSerializer();
         return new SubscribedEventStream(
                 new SubscriptionBuffer(
                         client.subscribe(Source.key(context))
-                                .from(cursor.firstSequence())
-                                .name("axon")),
+                                .from(cursor.firstOffset())
+                                .name("axon"), offsets),
                 events ->
                         EventUtils.upcastAndDeserializeTrackedEvents(
                                 events.map(event -> cursor.advance(event, serializer)),
@@ -122,14 +125,14 @@ public final class RidgelineEventStorageEngine extends AbstractEventStorageEngin
 
     @Override
     public TrackingToken createHeadToken() {
-        return TrackingCursor.at(client.end(Source.key(context)));
+        return TrackingCursor.at(client.end(Source.key(context)), offsets);
     }
 
     @Override
     public TrackingToken createTokenAt(Instant time) {
         // The head comes first, or it could cover an event that arrives after the search.
         TrackingToken head = createHeadToken();
-        return client.key(context).firstAt(time).map(TrackingCursor::before).orElse(head);
+        return client.key(context).firstAt(time).map(event -> TrackingCursor.before(event, offsets)).orElse(head);
     }
 
     /// Builds an engine. Serializers, upcasters and the snapshot filter have Axon's defaults.

@@ -2,6 +2,7 @@ package io.ridgeline.axon4;
 
 import io.ridgeline.adapter.Events;
 import io.ridgeline.adapter.PagedRead;
+import io.ridgeline.client.KeyOffsets;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.RecordedEvent;
@@ -18,23 +19,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Tokens have the type that Axon's JDBC and JPA engines use, so stored ones stay valid after an
 /// import. The index of an imported event is its former global index. That of any other event is
-/// its partition sequence plus [#SEQUENCE_BASE]. Indexes always ascend.
+/// its offset in the context plus [#OFFSET_BASE]. Indexes always ascend.
 final class TrackingCursor {
     /// Above any global index, and still exact in JSON.
-    private static final long SEQUENCE_BASE = 1_000_000_000_000_000L;
+    private static final long OFFSET_BASE = 1_000_000_000_000_000L;
 
-    private final long firstSequence;
+    private final KeyOffsets offsets;
+    private final long firstOffset;
     private long index;
 
-    TrackingCursor(RidgelineClient client, String context, @Nullable TrackingToken token) {
+    TrackingCursor(RidgelineClient client, String context, KeyOffsets offsets, @Nullable TrackingToken token) {
+        this.offsets = offsets;
         if (token == null) {
             index = -1;
-            firstSequence = 0;
+            firstOffset = 0;
         } else if (token instanceof GapAwareTrackingToken seen) {
             index = seen.getIndex();
-            firstSequence =
-                    index >= SEQUENCE_BASE - 1
-                            ? index - SEQUENCE_BASE + 1
+            firstOffset =
+                    index >= OFFSET_BASE - 1
+                            ? index - OFFSET_BASE + 1
                             : firstUnseen(client, context, seen);
         } else {
             throw new IllegalArgumentException(
@@ -44,53 +47,53 @@ final class TrackingCursor {
         }
     }
 
-    private static long firstUnseen(
+    private long firstUnseen(
             RidgelineClient client, String context, GapAwareTrackingToken seen) {
         long beforeGaps = seen.hasGaps() ? seen.getGaps().first() - 1 : seen.getIndex();
         Query lastSeen = Query.tags(StorageFormat.IMPORTED_INDEX, Long.toString(beforeGaps));
         long start =
-                PagedRead.ofKey(client, context, lastSeen, 0)
+                PagedRead.ofKey(client, context, offsets, lastSeen, 0)
                         .peek()
-                        .map(RecordedEvent::sequence)
+                        .map(offsets::of)
                         .orElse(0L);
-        PagedRead events = PagedRead.ofKey(client, context, Query.all(), start);
+        PagedRead events = PagedRead.ofKey(client, context, offsets, Query.all(), start);
         return events.stream()
                 .filter(event ->
-                        indexOf(event) > seen.getIndex() || seen.getGaps().contains(indexOf(event)))
+                        indexOf(event, offsets) > seen.getIndex() || seen.getGaps().contains(indexOf(event, offsets)))
                 .findFirst()
-                .map(RecordedEvent::sequence)
-                .orElseGet(() -> Events.nextSequence(events.end()));
+                .map(offsets::of)
+                .orElseGet(() -> offsets.after(events.end()));
     }
 
-    private static long indexOf(RecordedEvent event) {
+    private static long indexOf(RecordedEvent event, KeyOffsets offsets) {
         return Events.tag(event, StorageFormat.IMPORTED_INDEX)
                 .map(Long::parseLong)
-                .orElse(SEQUENCE_BASE + event.sequence());
+                .orElse(OFFSET_BASE + offsets.of(event));
     }
 
     /// {@return the token from which an event is the next one}
-    static TrackingToken before(RecordedEvent event) {
-        return token(indexOf(event) - 1);
+    static TrackingToken before(RecordedEvent event, KeyOffsets offsets) {
+        return token(indexOf(event, offsets) - 1);
     }
 
     /// {@return the token that covers all events up to a position}
-    static TrackingToken at(Position position) {
-        return token(SEQUENCE_BASE + Events.nextSequence(position) - 1);
+    static TrackingToken at(Position position, KeyOffsets offsets) {
+        return token(OFFSET_BASE + offsets.after(position) - 1);
     }
 
     private static TrackingToken token(long index) {
         return GapAwareTrackingToken.newInstance(index, List.of());
     }
 
-    /// {@return the sequence to read from}
-    long firstSequence() {
-        return firstSequence;
+    /// {@return the offset to read from}
+    long firstOffset() {
+        return firstOffset;
     }
 
     /// {@return the next event with its token}
     TrackedEventData<byte[]> advance(RecordedEvent event, Serializer serializer) {
-        long own = indexOf(event);
-        index = own > index ? own : SEQUENCE_BASE + event.sequence();
+        long own = indexOf(event, offsets);
+        index = own > index ? own : OFFSET_BASE + offsets.of(event);
         return new TrackedDomainEventData<>(
                 token(index),
                 StorageFormat.decode(event, StorageFormat.aggregate(event), serializer));

@@ -144,6 +144,29 @@ class Axon4EngineIT {
         }
     }
 
+    @Test
+    void tokensAndAggregatesContinueAfterASplit() throws InterruptedException {
+        engine.appendEvents(createEvent("a", 0, "first"), createEvent("a", 1, "second"));
+        try (var stream = new RidgelineEventStore(engine).openStream(null)) {
+            long first = stream.nextAvailable().trackingToken().position().orElseThrow();
+            long head = engine.createHeadToken().position().orElseThrow();
+
+            TestCluster.ofSize(1).splitPartitionOf(context);
+            assertThat(otherInstance.createHeadToken().position().orElseThrow())
+                    .isGreaterThanOrEqualTo(head);
+            otherInstance.appendEvents(createEvent("a", 2, "third"), createEvent("a", 3, "fourth"));
+            assertThatThrownBy(() -> engine.appendEvents(createEvent("a", 2)))
+                    .isInstanceOf(ConcurrencyException.class);
+
+            assertThat(stream.nextAvailable().getPayload()).isEqualTo("second");
+            long third = stream.nextAvailable().trackingToken().position().orElseThrow();
+            assertThat(third).isGreaterThan(head);
+            assertThat(payloadsAfter(first)).containsExactly("second", "third", "fourth");
+            assertThat(payloadsAfter(head)).containsExactly("third", "fourth");
+            assertThat(payloadsAfter(third)).containsExactly("fourth");
+        }
+    }
+
     private List<Long> numbers(String aggregate, long first) {
         return engine.readEvents(aggregate, first)
                 .asStream()

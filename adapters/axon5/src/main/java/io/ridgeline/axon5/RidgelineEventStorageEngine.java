@@ -1,17 +1,15 @@
 package io.ridgeline.axon5;
 
-import io.ridgeline.adapter.Events;
 import io.ridgeline.adapter.PagedRead;
 import io.ridgeline.adapter.SubscriptionBuffer;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.KeyOffsets;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.time.Instant;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.axonframework.common.infra.ComponentDescriptor;
@@ -38,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// Like Axon's JPA engine, it works on the calling thread, so a unit of work stays on the thread of
 /// its database transaction: commits, sourcing and token requests block, and return completed
 /// futures. Only [#stream] is asynchronous. Reads are linearizable. Tokens and markers hold the
-/// next sequence of the partition. Thread-safe.
+/// next offset of the context, which a split or merge does not change. Thread-safe.
 ///
 /// A commit fails with [AppendEventsTransactionRejectedException] if its condition does not hold.
 /// Otherwise it fails with a [RidgelineException], whose outcome tells whether the events may have
@@ -49,9 +47,7 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
     private final RidgelineClient client;
     private final String context;
     private final EventConverter converter;
-
-    /// Supplies the cluster, partition and history, which Axon's markers have no room for.
-    private volatile @Nullable Position lastSourced;
+    private final KeyOffsets offsets;
 
     /// Creates an engine without contacting a server.
     ///
@@ -66,6 +62,7 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
         this.client = client;
         this.context = context;
         this.converter = converter;
+        this.offsets = client.key(context).offsets();
     }
 
     @Override
@@ -78,29 +75,10 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
             events.forEach(event -> append.event(StorageFormat.encode(event, converter)));
             ConsistencyMarker marker = condition.consistencyMarker();
             if (!marker.equals(ConsistencyMarker.INFINITY)) {
-                append.expectNone(StorageFormat.query(condition.criteria()), positionOf(marker));
+                append.expectNone(StorageFormat.query(condition.criteria()), offsets.before(GlobalIndexConsistencyMarker.position(marker)));
             }
-            return new Transaction(append);
+            return new Transaction(append, offsets);
         });
-    }
-
-    private ConsistencyMarker markerAt(Position position) {
-        lastSourced = position;
-        return new GlobalIndexConsistencyMarker(Events.nextSequence(position));
-    }
-
-    private Position positionOf(ConsistencyMarker marker) {
-        long next = GlobalIndexConsistencyMarker.position(marker);
-        if (next <= 0) {
-            return Position.START;
-        }
-        Position known = lastSourced;
-        if (known == null || known.partitions().isEmpty()) {
-            known = client.end(Source.key(context));
-        }
-        SortedMap<Integer, Position.Place> places = new TreeMap<>(known.partitions());
-        places.replaceAll((partition, place) -> new Position.Place(place.history(), next - 1));
-        return new Position(known.cluster(), places);
     }
 
     /// {@return the existing events that match, followed by an entry with the consistency marker}
@@ -109,9 +87,10 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
                 PagedRead.ofKey(
                         client,
                         context,
+                        offsets,
                         StorageFormat.query(condition.criteria()),
                         GlobalIndexPosition.toIndex(condition.start())),
-                this::markerAt);
+                offsets);
     }
 
     @Override
@@ -127,8 +106,8 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
                 new SubscriptionBuffer(
                         client.subscribe(Source.key(context))
                                 .matching(StorageFormat.query(condition.criteria()))
-                                .from(firstSequence(condition.position()))
-                                .name("axon")));
+                                .from(firstOffset(condition.position()))
+                                .name("axon"), offsets), offsets);
     }
 
     @Override
@@ -137,13 +116,13 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
         return stream(condition);
     }
 
-    private long firstSequence(@Nullable TrackingToken wrapped) {
+    private long firstOffset(@Nullable TrackingToken wrapped) {
         TrackingToken token = WrappedToken.unwrapLowerBound(wrapped);
         if (token == null || token.equals(TrackingToken.FIRST)) {
             return 0;
         }
         if (token.equals(TrackingToken.LATEST)) {
-            return Events.nextSequence(client.end(Source.key(context)));
+            return offsets.after(client.end(Source.key(context)));
         }
         if (token instanceof GlobalSequenceTrackingToken own) {
             return Math.max(0, own.getGlobalIndex());
@@ -160,7 +139,7 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
             try (EventIterator events =
                     client.read(Source.key(context)).limit(1).linearizable().iterator()) {
                 return events.hasNext()
-                        ? new GlobalSequenceTrackingToken(events.next().sequence())
+                        ? new GlobalSequenceTrackingToken(offsets.of(events.next()))
                         : tokenOf(events.position());
             }
         });
@@ -198,8 +177,8 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
         descriptor.describeProperty("converter", converter);
     }
 
-    private static TrackingToken tokenOf(Position position) {
-        return new GlobalSequenceTrackingToken(Events.nextSequence(position));
+    private TrackingToken tokenOf(Position position) {
+        return new GlobalSequenceTrackingToken(offsets.after(position));
     }
 
     private static <T> CompletableFuture<T> resultOf(Supplier<T> call) {

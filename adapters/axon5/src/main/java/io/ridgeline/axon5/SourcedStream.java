@@ -1,10 +1,10 @@
 package io.ridgeline.axon5;
 
 import io.ridgeline.adapter.PagedRead;
-import io.ridgeline.client.Position;
+import io.ridgeline.client.KeyOffsets;
 import java.util.Optional;
-import java.util.function.Function;
 import org.axonframework.eventsourcing.eventstore.ConsistencyMarker;
+import org.axonframework.eventsourcing.eventstore.GlobalIndexConsistencyMarker;
 import org.axonframework.messaging.core.Context;
 import org.axonframework.messaging.core.SimpleEntry;
 import org.axonframework.messaging.eventhandling.EventMessage;
@@ -14,26 +14,26 @@ import org.axonframework.messaging.eventhandling.TerminalEventMessage;
 /// page on the consumer's thread, so an entry is always available until the end.
 final class SourcedStream extends EntryStream {
     private final PagedRead events;
-    private final Function<Position, ConsistencyMarker> markerAt;
+    private final KeyOffsets offsets;
 
     /// Reads the first page.
-    SourcedStream(PagedRead events, Function<Position, ConsistencyMarker> markerAt) {
+    SourcedStream(PagedRead events, KeyOffsets offsets) {
         this.events = events;
-        this.markerAt = markerAt;
+        this.offsets = offsets;
         peek();
     }
 
     @Override
     Optional<Entry<EventMessage>> fetch() {
         if (events.hasNext()) {
-            return Optional.of(StorageFormat.decode(events.next()));
+            return Optional.of(StorageFormat.decode(events.next(), offsets));
         }
         end();
         return Optional.of(
                 new SimpleEntry<>(
                         TerminalEventMessage.INSTANCE,
                         Context.with(
-                                ConsistencyMarker.RESOURCE_KEY, markerAt.apply(events.end()))));
+                                ConsistencyMarker.RESOURCE_KEY, new GlobalIndexConsistencyMarker(offsets.after(events.end())))));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.ridgeline.axon5;
 
 import io.ridgeline.adapter.Events;
 import io.ridgeline.client.EventData;
+import io.ridgeline.client.KeyOffsets;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.Tag;
@@ -52,7 +53,7 @@ final class StorageFormat {
         return Events.withIdentifier(event, message.identifier(), IDENTIFIER);
     }
 
-    static MessageStream.Entry<EventMessage> decode(RecordedEvent event) {
+    static MessageStream.Entry<EventMessage> decode(RecordedEvent event, KeyOffsets offsets) {
         MessageType type =
                 new MessageType(
                         event.type(),
@@ -66,7 +67,7 @@ final class StorageFormat {
                         event.created()),
                 Context.with(
                         TrackingToken.RESOURCE_KEY,
-                        new GlobalSequenceTrackingToken(event.sequence() + 1)));
+                        new GlobalSequenceTrackingToken(offsets.of(event) + 1)));
     }
 
     static Query query(EventCriteria criteria) {

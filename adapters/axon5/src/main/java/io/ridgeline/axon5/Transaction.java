@@ -3,7 +3,9 @@ package io.ridgeline.axon5;
 import io.ridgeline.adapter.Appends;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.KeyOffsets;
 import io.ridgeline.client.Outcome;
+import io.ridgeline.client.Position;
 import io.ridgeline.client.QueryConflictException;
 import io.ridgeline.client.RidgelineException;
 import java.util.concurrent.CompletableFuture;
@@ -20,10 +22,12 @@ import org.jspecify.annotations.Nullable;
 /// method for that version.
 final class Transaction implements EventStorageEngine.AppendTransaction<Object> {
     private final Append append;
+    private final KeyOffsets offsets;
     private final AtomicBoolean finished = new AtomicBoolean();
 
-    Transaction(Append append) {
+    Transaction(Append append, KeyOffsets offsets) {
         this.append = append;
+        this.offsets = offsets;
     }
 
     public CompletableFuture<Object> commit() {
@@ -36,7 +40,7 @@ final class Transaction implements EventStorageEngine.AppendTransaction<Object> 
         }
         try {
             return CompletableFuture.completedFuture(
-                    new GlobalIndexConsistencyMarker(Appends.send(append).lastSequence() + 1));
+                    markerAfter(Appends.send(append).position()));
         } catch (RidgelineException e) {
             // In both cases, the remedy is to source again and to decide anew.
             boolean isRejected =
@@ -45,6 +49,15 @@ final class Transaction implements EventStorageEngine.AppendTransaction<Object> 
                                     && e.outcome() == Outcome.NOTHING_HAPPENED);
             return CompletableFuture.failedFuture(
                     isRejected ? new AppendEventsTransactionRejectedException(e.getMessage()) : e);
+        }
+    }
+
+    private ConsistencyMarker markerAfter(Position committed) {
+        try {
+            return new GlobalIndexConsistencyMarker(offsets.after(committed));
+        } catch (RidgelineException e) {
+            // The events are stored, so the commit must succeed. This marker hides no conflict.
+            return ConsistencyMarker.ORIGIN;
         }
     }
 

@@ -1,10 +1,12 @@
 package io.ridgeline.axon5;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ridgeline.adapter.testing.TestCluster;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.axonframework.conversion.json.JacksonConverter;
 import org.axonframework.eventsourcing.eventstore.AppendCondition;
@@ -19,7 +21,9 @@ import org.axonframework.messaging.eventhandling.EventMessage;
 import org.axonframework.messaging.eventhandling.GenericEventMessage;
 import org.axonframework.messaging.eventhandling.TerminalEventMessage;
 import org.axonframework.messaging.eventhandling.conversion.DelegatingEventConverter;
+import org.axonframework.messaging.eventhandling.processing.streaming.token.TrackingToken;
 import org.axonframework.messaging.eventstreaming.EventCriteria;
+import org.axonframework.messaging.eventstreaming.StreamingCondition;
 import org.axonframework.messaging.eventstreaming.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,10 +31,11 @@ import org.junit.jupiter.api.Test;
 class Axon5EngineIT {
     private static final EventCriteria COURSE = EventCriteria.havingTags("course", "c1");
 
+    private final String context = TestCluster.newContext();
     private final RidgelineEventStorageEngine engine =
             new RidgelineEventStorageEngine(
                     TestCluster.ofSize(1).client(),
-                    TestCluster.newContext(),
+                    context,
                     new DelegatingEventConverter(new JacksonConverter()));
 
     @Test
@@ -80,6 +85,38 @@ class Axon5EngineIT {
         transaction.rollback();
         assertThat(transaction.commit()).isCompletedExceptionally();
         assertThat(first(COURSE).message()).isEqualTo(TerminalEventMessage.INSTANCE);
+    }
+
+    @Test
+    void markersAndTokensContinueAfterASplit() {
+        AppendCondition beforeSplit = after(prepare(AppendCondition.none(), "first").commit().join());
+        TrackingToken token = engine.latestToken().join();
+        TestCluster.ofSize(1).splitPartitionOf(context);
+
+        AppendCondition afterSplit = after(prepare(beforeSplit, "second").commit().join());
+        assertThat(prepare(beforeSplit, "refused").commit().exceptionNow())
+                .isInstanceOf(AppendEventsTransactionRejectedException.class);
+        assertThat(prepare(afterSplit, "third").commit()).isCompleted();
+        assertThat(prepare(afterSplit, "refused").commit().exceptionNow())
+                .isInstanceOf(AppendEventsTransactionRejectedException.class);
+
+        MessageStream.Entry<EventMessage> second = streamedAfter(token);
+        assertThat(second.message().identifier()).isEqualTo("second");
+        assertThat(streamedAfter(second.getResource(TrackingToken.RESOURCE_KEY)).message().identifier())
+                .isEqualTo("third");
+    }
+
+    private static AppendCondition after(Object marker) {
+        return AppendCondition.withCriteria(COURSE).withMarker((ConsistencyMarker) marker);
+    }
+
+    private MessageStream.Entry<EventMessage> streamedAfter(TrackingToken token) {
+        MessageStream<EventMessage> stream = engine.stream(StreamingCondition.startingFrom(token));
+        try {
+            return await().atMost(TestCluster.PATIENCE).until(stream::next, Optional::isPresent).orElseThrow();
+        } finally {
+            stream.close();
+        }
     }
 
     private Transaction prepare(AppendCondition condition, String identifier) {

@@ -5,6 +5,7 @@ import static io.ridgeline.client.Source.key;
 import com.typesafe.config.Config;
 import io.ridgeline.adapter.SubscriptionBuffer;
 import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.KeyOffsets;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.Read;
 import io.ridgeline.client.RecordedEvent;
@@ -50,6 +51,7 @@ public final class RidgelineReadJournal
     private final RidgelineClient client;
     private final Executor blocking;
     private final JournalFormat format;
+    private final KeyOffsets offsets;
     private final EventAdapters adapters;
 
     RidgelineReadJournal(ActorSystem system, Config config) {
@@ -58,6 +60,7 @@ public final class RidgelineReadJournal
         client = extension.client();
         blocking = extension.blocking();
         format = new JournalFormat(system, system.settings().config().getConfig(journal));
+        offsets = client.key(format.key()).offsets();
         adapters = Persistence.get(system).adaptersFor(journal);
     }
 
@@ -99,7 +102,7 @@ public final class RidgelineReadJournal
 
     @Override
     public Source<EventEnvelope, NotUsed> currentEventsByTag(String tag, Offset offset) {
-        long first = firstSequence(offset);
+        long first = firstOffset(offset);
         return current(() ->
                         client.read(key(format.key()))
                                 .matching(Query.tags(JournalFormat.TAG, tag))
@@ -109,7 +112,7 @@ public final class RidgelineReadJournal
 
     @Override
     public Source<EventEnvelope, NotUsed> eventsByTag(String tag, Offset offset) {
-        long first = firstSequence(offset);
+        long first = firstOffset(offset);
         return live(() ->
                         client.subscribe(key(format.key()))
                                 .matching(Query.tags(JournalFormat.TAG, tag))
@@ -119,7 +122,7 @@ public final class RidgelineReadJournal
     }
 
     /// Offsets count from 1, as in other journals, so that `Sequence(0)` is the beginning.
-    private static long firstSequence(Offset offset) {
+    private static long firstOffset(Offset offset) {
         if (offset instanceof Sequence sequence) {
             return Math.max(0, sequence.value());
         }
@@ -149,7 +152,7 @@ public final class RidgelineReadJournal
         return CollectionConverters.asJava(adapted.events()).stream()
                 .map(payload ->
                         new EventEnvelope(
-                                Offset.sequence(event.sequence() + 1),
+                                Offset.sequence(offsets.of(event) + 1),
                                 message.persistenceId(),
                                 message.sequenceNr(),
                                 payload,
@@ -159,24 +162,34 @@ public final class RidgelineReadJournal
     }
 
     /// Pekko runs this source on its dispatcher for blocking I/O.
-    private static Source<RecordedEvent, NotUsed> current(Supplier<Read> read) {
+    private Source<RecordedEvent, NotUsed> current(Supplier<Read> read) {
         return Source.unfoldResource(
                 () -> read.get().linearizable().iterator(),
-                events -> events.hasNext() ? Optional.of(events.next()) : Optional.empty(),
+                this::next,
                 EventIterator::close);
+    }
+
+    private Optional<RecordedEvent> next(EventIterator events) {
+        if (!events.hasNext()) {
+            return Optional.empty();
+        }
+        RecordedEvent event = events.next();
+        // Later stages must not block, which the first offset in each partition does.
+        offsets.of(event);
+        return Optional.of(event);
     }
 
     private Source<RecordedEvent, NotUsed> live(Supplier<SubscriptionBuilder> subscription) {
         return Source.unfoldResourceAsync(
-                () -> CompletableFuture.completedFuture(new SubscriptionBuffer(subscription.get())),
-                RidgelineReadJournal::next,
+                () -> CompletableFuture.completedFuture(new SubscriptionBuffer(subscription.get(), offsets)),
+                RidgelineReadJournal::poll,
                 buffer -> {
                     buffer.close();
                     return CompletableFuture.completedFuture(Done.done());
                 });
     }
 
-    private static CompletionStage<Optional<RecordedEvent>> next(SubscriptionBuffer buffer) {
+    private static CompletionStage<Optional<RecordedEvent>> poll(SubscriptionBuffer buffer) {
         CompletableFuture<SubscriptionBuffer> ready = new CompletableFuture<>();
         buffer.onChange(() -> {
             if (buffer.isReady()) {

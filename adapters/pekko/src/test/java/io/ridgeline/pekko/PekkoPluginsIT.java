@@ -131,6 +131,23 @@ class PekkoPluginsIT {
     }
 
     @Test
+    void offsetsAndEntitiesContinueAfterASplit() throws Exception {
+        var live = collect(queries.eventsByTag("red", Offset.noOffset()).take(4));
+        ActorRef writer = writer("a");
+        List.of("1", "2").forEach(event -> ask(writer, new Tagged(event, Set.of("red"))));
+        cluster.splitPartitionOf(context);
+        assertThat(ask(writer, new Tagged("3", Set.of("red")))).isEqualTo(3L);
+        assertThat(ask(writer("a"), new Tagged("4", Set.of("red")))).isEqualTo(4L);
+
+        List<EventEnvelope> all = live.get();
+        assertThat(all).extracting(EventEnvelope::event).containsExactly("1", "2", "3", "4");
+        for (int seen = 0; seen < all.size(); seen++) {
+            assertThat(collect(queries.currentEventsByTag("red", all.get(seen).offset())).get())
+                    .isEqualTo(all.subList(seen + 1, all.size()));
+        }
+    }
+
+    @Test
     void deletedSnapshotsAreTrimmedUpToTheOldestRemainingOne() {
         ActorRef store = Persistence.get(system).snapshotStoreFor("", ConfigFactory.empty());
         for (int number = 1; number <= 3; number++) {

@@ -7,7 +7,6 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.ridgeline.client.EventData;
-import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -88,13 +87,5 @@ public final class Events {
             return null;
         }
         return value.isJsonPrimitive() ? value.getAsString() : value.toString();
-    }
-
-    /// {@return the first sequence after a position in a single partition}
-    public static long nextSequence(Position position) {
-        return position.partitions().values().stream()
-                .mapToLong(place -> place.sequence() + 1)
-                .findFirst()
-                .orElse(0);
     }
 }

@@ -3,6 +3,7 @@ package io.ridgeline.adapter;
 import static java.util.Objects.requireNonNull;
 
 import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.KeyOffsets;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.Read;
@@ -46,13 +47,11 @@ public final class PagedRead implements Iterator<RecordedEvent> {
         return new PagedRead(() -> client.read(stream), RecordedEvent::version, firstVersion);
     }
 
-    /// {@return the matching events of a partition key from a sequence on}
+    /// {@return the matching events of a partition key from an offset on}
     public static PagedRead ofKey(
-            RidgelineClient client, String key, Query query, long firstSequence) {
+            RidgelineClient client, String key, KeyOffsets offsets, Query query, long firstOffset) {
         return new PagedRead(
-                () -> client.read(Source.key(key)).matching(query),
-                RecordedEvent::sequence,
-                firstSequence);
+                () -> client.read(Source.key(key)).matching(query), offsets::of, firstOffset);
     }
 
     @Override

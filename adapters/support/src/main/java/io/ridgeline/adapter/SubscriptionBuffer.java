@@ -1,11 +1,15 @@
 package io.ridgeline.adapter;
 
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.KeyOffsets;
 import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Subscription;
 import io.ridgeline.client.SubscriptionBuilder;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +19,18 @@ import org.jspecify.annotations.Nullable;
 public final class SubscriptionBuffer implements AutoCloseable {
     private static final int EVENTS_MAX = 1_024;
     private static final int BYTES_MAX = 4 * 1024 * 1024;
+    private static final Set<ErrorCode> OUTAGES =
+            Set.of(
+                    ErrorCode.QUORUM_UNAVAILABLE,
+                    ErrorCode.NOT_COORDINATOR,
+                    ErrorCode.NOT_READY,
+                    ErrorCode.CIRCUIT_OPEN,
+                    ErrorCode.UNAVAILABLE,
+                    ErrorCode.TIMEOUT);
 
     private final Queue<RecordedEvent> events = new ArrayDeque<>();
     private final AtomicInteger pendingSignals = new AtomicInteger();
+    private final KeyOffsets offsets;
     private final Subscription subscription;
     private volatile Runnable listener = () -> {};
     private long bytes;
@@ -25,7 +38,10 @@ public final class SubscriptionBuffer implements AutoCloseable {
     private @Nullable RuntimeException failure;
 
     /// Starts the subscription.
-    public SubscriptionBuffer(SubscriptionBuilder builder) {
+    ///
+    /// @param offsets those of its key, which then convert the buffered events without blocking
+    public SubscriptionBuffer(SubscriptionBuilder builder, KeyOffsets offsets) {
+        this.offsets = offsets;
         subscription = builder.start(this::add);
         var unused = subscription.done().whenComplete((nothing, cause) -> end(cause));
     }
@@ -34,6 +50,7 @@ public final class SubscriptionBuffer implements AutoCloseable {
         if (event.isSkipped()) {
             return;
         }
+        loadOffset(event);
         synchronized (this) {
             while (!closed && (events.size() >= EVENTS_MAX || bytes >= BYTES_MAX)) {
                 try {
@@ -52,6 +69,24 @@ public final class SubscriptionBuffer implements AutoCloseable {
             notifyAll();
         }
         signal();
+    }
+
+    /// Outlasts an outage, as the subscription does. Each attempt takes the client's timeout.
+    private void loadOffset(RecordedEvent event) {
+        while (!isClosed()) {
+            try {
+                offsets.of(event);
+                return;
+            } catch (RidgelineException e) {
+                if (!OUTAGES.contains(e.code())) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private synchronized boolean isClosed() {
+        return closed;
     }
 
     private void end(@Nullable Throwable cause) {

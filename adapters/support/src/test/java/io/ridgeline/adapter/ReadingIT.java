@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ridgeline.adapter.testing.TestCluster;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.KeyOffsets;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.RecordedEvent;
@@ -23,6 +24,7 @@ class ReadingIT {
 
     private static final String KEY = TestCluster.newContext();
     private static final RidgelineClient CLIENT = TestCluster.ofSize(1).client();
+    private static final KeyOffsets OFFSETS = CLIENT.key(KEY).offsets();
 
     @BeforeAll
     static void write() {
@@ -42,7 +44,7 @@ class ReadingIT {
                                 .map(RecordedEvent::version)
                                 .toList())
                 .isEqualTo(VERSIONS);
-        PagedRead read = PagedRead.ofKey(CLIENT, KEY, Query.ofTypes("Counted"), 0);
+        PagedRead read = PagedRead.ofKey(CLIENT, KEY, OFFSETS, Query.ofTypes("Counted"), 0);
         assertThat(read.stream().map(RecordedEvent::version).toList()).isEqualTo(VERSIONS);
         assertThat(read.end()).isEqualTo(CLIENT.end(Source.key(KEY)));
     }
@@ -50,7 +52,7 @@ class ReadingIT {
     @Test
     void aReadFromTheEndKnowsItsPosition() {
         Position end = CLIENT.end(Source.key(KEY));
-        PagedRead read = PagedRead.ofKey(CLIENT, KEY, Query.all(), Events.nextSequence(end));
+        PagedRead read = PagedRead.ofKey(CLIENT, KEY, OFFSETS, Query.all(), OFFSETS.after(end));
         assertThat(read.hasNext()).isFalse();
         assertThat(read.end()).isEqualTo(end);
     }
@@ -58,7 +60,7 @@ class ReadingIT {
     @Test
     void aBufferDeliversMoreThanItHolds() throws InterruptedException {
         try (SubscriptionBuffer buffer =
-                new SubscriptionBuffer(CLIENT.subscribe(Source.key(KEY)))) {
+                new SubscriptionBuffer(CLIENT.subscribe(Source.key(KEY)), OFFSETS)) {
             for (long version : VERSIONS) {
                 buffer.awaitReady(TestCluster.PATIENCE.toNanos());
                 assertThat(buffer.poll().map(RecordedEvent::version)).contains(version);
@@ -69,7 +71,7 @@ class ReadingIT {
     @Test
     void aBufferReportsTheFailureOfItsSubscription() throws InterruptedException {
         try (SubscriptionBuffer buffer =
-                new SubscriptionBuffer(CLIENT.subscribe(Source.key(KEY)).from(1_000_000))) {
+                new SubscriptionBuffer(CLIENT.subscribe(Source.key(KEY)).from(1_000_000), OFFSETS)) {
             buffer.awaitReady(TestCluster.PATIENCE.toNanos());
             assertThatThrownBy(buffer::poll)
                     .isInstanceOfSatisfying(

@@ -6,13 +6,16 @@ import io.ridgeline.api.v1.BackupManifest;
 import io.ridgeline.api.v1.BackupPoint;
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.PartitionIncrement;
+import io.ridgeline.client.Lineage;
 import io.ridgeline.client.Position;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
 
 /// A complete backup. It builds on all earlier ones in its folder.
@@ -20,13 +23,31 @@ import java.util.stream.Stream;
 /// @param number its number in the folder, from 1
 /// @param checksum the checksum of the manifest
 public record Backup(int number, BackupManifest manifest, ByteString checksum) {
-    /// {@return the state of each partition; the index is the number of the partition}
+    /// {@return the state of each partition, sorted by their numbers}
     public List<BackupPoint> points() {
         return manifest.getPartitionsList().stream().map(PartitionIncrement::getPoint).toList();
     }
 
+    /// {@return the part of a partition; empty if it had not begun yet}
+    Optional<PartitionIncrement> increment(int partition) {
+        return manifest.getPartitionsList().stream()
+                .filter(each -> each.getPoint().getPartition() == partition)
+                .findFirst();
+    }
+
     BackupPoint point(int partition) {
-        return manifest.getPartitions(partition).getPoint();
+        return increment(partition).orElseThrow().getPoint();
+    }
+
+    /// {@return the partitions, with their splits and merges}
+    public Lineage lineage() {
+        return lineage(points());
+    }
+
+    static Lineage lineage(Collection<BackupPoint> points) {
+        SortedMap<Integer, List<Integer>> parents = new TreeMap<>();
+        points.forEach(point -> parents.put(point.getPartition(), point.getParentsList()));
+        return new Lineage(parents);
     }
 
     /// {@return the id of the original cluster}
@@ -59,18 +80,20 @@ public record Backup(int number, BackupManifest manifest, ByteString checksum) {
 
     /// {@return the position of the last events}
     public Position position() {
-        return position(partition -> point(partition).getLastSequence());
+        return position(lastSequences());
     }
 
-    Position position(IntToLongFunction sequenceOfPartition) {
+    /// {@return the last sequence of each partition, in a map that the caller may change}
+    SortedMap<Integer, Long> lastSequences() {
+        SortedMap<Integer, Long> last = new TreeMap<>();
+        points().forEach(point -> last.put(point.getPartition(), point.getLastSequence()));
+        return last;
+    }
+
+    Position position(Map<Integer, Long> sequences) {
         SortedMap<Integer, Position.Place> places = new TreeMap<>();
-        for (BackupPoint point : points()) {
-            places.put(
-                    point.getPartition(),
-                    new Position.Place(
-                            point.getHistory(),
-                            sequenceOfPartition.applyAsLong(point.getPartition())));
-        }
+        sequences.forEach((partition, sequence) ->
+                places.put(partition, new Position.Place(point(partition).getHistory(), sequence)));
         return new Position(UUID.fromString(cluster()), places);
     }
 

@@ -92,7 +92,10 @@ public final class BackupChain {
     List<EventFile> files(Backup backup, int partition) {
         List<EventFile> files = new ArrayList<>();
         for (Backup each : backups.subList(0, backup.number())) {
-            PartitionIncrement increment = each.manifest().getPartitions(partition);
+            PartitionIncrement increment = each.increment(partition).orElse(null);
+            if (increment == null) {
+                continue;
+            }
             files.subList(increment.getKeptFiles(), files.size()).clear();
             for (EventFile file : increment.getFilesList()) {
                 if (file.getFirstSequence() == nextSequence(files)) {

@@ -1,5 +1,7 @@
 package io.ridgeline.cli.backup;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.BackupFile;
 import io.ridgeline.api.v1.BackupManifest;
@@ -10,7 +12,9 @@ import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.api.v1.TransactionPage;
 import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.client.Backups;
+import io.ridgeline.client.Lineage;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
 import io.ridgeline.spi.event.Transaction;
 import java.io.Closeable;
 import java.io.IOException;
@@ -19,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,17 +60,47 @@ public final class BackupWriter {
     /// @param progress receives numbers of copied events, on any thread
     public static Result create(RidgelineClient client, BackupFolder folder, LongConsumer progress)
             throws IOException {
-        int partitions = client.partitions().size();
         Closeable lock = folder.lock();
         try (lock) {
-            return new BackupWriter(client.backups(), folder, progress).write(partitions);
+            return new BackupWriter(client.backups(), folder, progress).write(points(client));
         }
     }
 
-    private Result write(int partitions) throws IOException {
-        // All ends are fixed first, so that they are close together however long the copy takes.
-        List<BackupPoint> points = PartitionTasks.map(partitions, cluster::point);
-        String id = points.getFirst().getCluster();
+    /// Fixes all ends first, so that they are close together however long the copy takes.
+    private static SortedMap<Integer, BackupPoint> points(RidgelineClient client) {
+        SortedMap<Integer, BackupPoint> points = points(client.backups(), client.lineage());
+        Lineage saved = Backup.lineage(points.values());
+        if (points.values().stream().noneMatch(each -> lacksChildren(each, saved))) {
+            return points;
+        }
+        // The routing was behind. The ends of the partitions name their children.
+        SortedMap<Integer, List<Integer>> parents = new TreeMap<>();
+        PartitionTasks.map(client.end(Source.all()).partitions().keySet(), client.backups()::point)
+                .forEach((partition, point) -> parents.put(partition, point.getParentsList()));
+        return points(client.backups(), new Lineage(parents));
+    }
+
+    /// Takes children before their parents, since a trim reaches the parents later.
+    private static SortedMap<Integer, BackupPoint> points(Backups cluster, Lineage lineage) {
+        SortedMap<Integer, BackupPoint> points = PartitionTasks.map(lineage.live(), cluster::point);
+        for (int parent : lineage.ancestorsOf(lineage.live()).reversed()) {
+            points.put(parent, cluster.point(parent));
+        }
+        return points;
+    }
+
+    private static boolean lacksChildren(BackupPoint point, Lineage saved) {
+        // Either two children with one parent each, or one child with two.
+        return point.hasEndSequence()
+                && saved.childrenOf(point.getPartition()).stream()
+                                .mapToInt(child -> saved.parentsOf(child).size())
+                                .sum()
+                        < 2;
+    }
+
+    private Result write(SortedMap<Integer, BackupPoint> points) throws IOException {
+        BackupPoint first = points.firstEntry().getValue();
+        String id = first.getCluster();
         if (previous != null && !previous.cluster().equals(id)) {
             throw new BackupException(
                     Code.BACKUP_MISMATCH,
@@ -77,7 +113,7 @@ public final class BackupWriter {
                 BackupManifest.newBuilder()
                         .setPreviousChecksum(chain.lastChecksum())
                         .putAllLastMarkMillis(savedMarks);
-        manifest.addAllPartitions(PartitionTasks.map(partitions, each -> copy(points.get(each))));
+        manifest.addAllPartitions(PartitionTasks.map(points.keySet(), each -> copy(requireNonNull(points.get(each)))).values());
         List<String> silent =
                 cluster.timeMarks(
                         savedMarks,
@@ -90,7 +126,7 @@ public final class BackupWriter {
                             // A clock that was far ahead must not hide later marks.
                             long lastMillis = page.getMarksList().getLast().getTimeMillis();
                             manifest.putLastMarkMillis(
-                                    node, Math.min(lastMillis, points.getFirst().getTimeMillis()));
+                                    node, Math.min(lastMillis, first.getTimeMillis()));
                         });
         return new Result(folder.commit(number, manifest.build()), silent);
     }
@@ -122,7 +158,7 @@ public final class BackupWriter {
     /// {@return the files of the previous backup, up to the fork if the partition was recovered
     /// since}
     private List<EventFile> keptFiles(BackupPoint point) {
-        if (previous == null) {
+        if (previous == null || previous.increment(point.getPartition()).isEmpty()) {
             return new ArrayList<>();
         }
         List<EventFile> files = chain.files(previous, point.getPartition());

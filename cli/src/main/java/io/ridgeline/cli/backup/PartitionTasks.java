@@ -1,13 +1,14 @@
 package io.ridgeline.cli.backup;
 
-import java.util.List;
+import java.util.Collection;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 
 /// Runs a task for each partition, a few at a time.
 final class PartitionTasks {
@@ -18,23 +19,23 @@ final class PartitionTasks {
 
     /// {@return the results, by partition} After a failure, starts no further tasks, waits for the
     /// running ones, and throws it.
-    static <T> List<T> map(int partitions, IntFunction<T> task) {
+    static <T> SortedMap<Integer, T> map(Collection<Integer> partitions, IntFunction<T> task) {
         try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
-            List<CompletableFuture<T>> results =
-                    IntStream.range(0, partitions)
-                            .mapToObj(each ->
-                                    CompletableFuture.supplyAsync(() -> task.apply(each), threads))
-                            .toList();
+            SortedMap<Integer, CompletableFuture<T>> running = new TreeMap<>();
+            partitions.forEach(each ->
+                    running.put(each, CompletableFuture.supplyAsync(() -> task.apply(each), threads)));
             try {
-                return results.stream().map(CompletableFuture::join).toList();
+                SortedMap<Integer, T> results = new TreeMap<>();
+                running.forEach((partition, result) -> results.put(partition, result.join()));
+                return results;
             } catch (CompletionException e) {
-                results.forEach(result -> result.cancel(false));
+                running.values().forEach(result -> result.cancel(false));
                 throw e.getCause() instanceof RuntimeException cause ? cause : e;
             }
         }
     }
 
-    static void run(int partitions, IntConsumer task) {
+    static void run(Collection<Integer> partitions, IntConsumer task) {
         map(
                 partitions,
                 each -> {

@@ -7,43 +7,74 @@ import io.ridgeline.api.v1.BeginRestoreRequest;
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.SkipRecord;
 import io.ridgeline.api.v1.StoredTransaction;
+import io.ridgeline.api.v1.TimeMark;
 import io.ridgeline.cli.backup.BackupException.Code;
+import io.ridgeline.client.Lineage;
 import io.ridgeline.client.Position;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
-/// The events to restore: those of one backup, up to a sequence in each partition. The factories
-/// throw [BackupException] if the folder does not have them.
+/// The events to restore: those of one backup, up to a sequence in each partition. It has the
+/// children of a split or merge only if it has their parents up to their ends. The factories throw [BackupException] if the folder does not have them.
 public final class RestorePlan {
     private final BackupChain chain;
     private final Backup backup;
-    private final long[] lastSequences;
+    private final SortedMap<Integer, Long> lastSequences;
     private final String id;
 
-    private RestorePlan(BackupChain chain, Backup backup, long[] lastSequences) {
+    private RestorePlan(BackupChain chain, Backup backup, SortedMap<Integer, Long> wanted) {
         this.chain = chain;
         this.backup = backup;
-        this.lastSequences = lastSequences;
+        this.lastSequences = consistent(backup, wanted);
         // A position identifies all events before it, so the same command resumes the restore.
         id =
                 UUID.nameUUIDFromBytes(position().toString().getBytes(StandardCharsets.UTF_8))
                         .toString();
     }
 
+    /// Completes the ancestors of events, and omits the children of incomplete parents.
+    private static SortedMap<Integer, Long> consistent(Backup backup, SortedMap<Integer, Long> wanted) {
+        Lineage lineage = backup.lineage();
+        SortedMap<Integer, Long> last = new TreeMap<>(wanted);
+        completeAncestors(backup, partitions(wanted, sequence -> sequence >= 0), last);
+        List<Integer> incomplete = new ArrayList<>();
+        last.forEach((partition, sequence) -> {
+            BackupPoint point = backup.point(partition);
+            if (point.hasEndSequence() && sequence < point.getEndSequence()) {
+                incomplete.add(partition);
+            }
+        });
+        last.keySet().removeAll(lineage.descendantsOf(incomplete));
+        last.replaceAll((partition, sequence) -> {
+            BackupPoint point = backup.point(partition);
+            // The trims after an end repeat those of descendants.
+            return point.hasEndSequence() && lineage.childrenOf(partition).stream().noneMatch(last::containsKey)
+                    ? Math.min(sequence, point.getEndSequence())
+                    : sequence;
+        });
+        return last;
+    }
+
+    private static void completeAncestors(
+            Backup backup, Collection<Integer> partitions, Map<Integer, Long> lastSequences) {
+        for (int ancestor : backup.lineage().ancestorsOf(partitions)) {
+            lastSequences.merge(ancestor, backup.point(ancestor).getEndSequence(), Math::max);
+        }
+    }
+
     /// {@return a plan for all events of a backup}
     public static RestorePlan of(BackupChain chain, Backup backup) {
-        return new RestorePlan(
-                chain,
-                backup,
-                backup.points().stream().mapToLong(BackupPoint::getLastSequence).toArray());
+        return new RestorePlan(chain, backup, backup.lastSequences());
     }
 
     /// {@return a plan for the events that were confirmed by a time of the servers}
@@ -59,10 +90,8 @@ public final class RestorePlan {
                                         Code.BACKUP_NOT_FOUND,
                                         "the newest backup is from %s, before %s; omit --to-time to restore all of it, or create another backup"
                                                 .formatted(chain.newest().time(), time)));
-        List<PointInTime> ends =
-                backup.points().stream()
-                        .map(point -> new PointInTime(point, time.toEpochMilli()))
-                        .toList();
+        SortedMap<Integer, PointInTime> ends = new TreeMap<>();
+        backup.points().forEach(point -> ends.put(point.getPartition(), new PointInTime(point, time.toEpochMilli())));
         // Later backups have the marks of nodes that did not answer before.
         for (Backup each : chain.backups()) {
             try {
@@ -80,12 +109,13 @@ public final class RestorePlan {
                     "a recovery after %s has given up events of the partitions %s; restore a backup before number %d with --backup to get those that it has saved, or add --approximate to do without them"
                             .formatted(time, cut, backup.number()));
         }
+        SortedMap<Integer, Long> marked = new TreeMap<>();
+        ends.forEach((partition, end) -> marked.put(partition, end.lastSequence()));
+        RestorePlan plan = new RestorePlan(chain, backup, marked);
+        // Marks do not matter for complete parents, nor for children that had not begun.
+        ends.keySet().retainAll(plan.lastSequences.keySet());
+        ends.keySet().removeAll(plan.lineage().ancestorsOf(plan.lastSequences.keySet()));
         List<Integer> imprecise = partitions(ends, end -> !end.isPrecise());
-        RestorePlan plan =
-                new RestorePlan(
-                        chain,
-                        backup,
-                        ends.stream().mapToLong(PointInTime::lastSequence).toArray());
         if (plan.events() == 0) {
             throw new BackupException(
                     Code.BACKUP_NOT_FOUND,
@@ -99,17 +129,21 @@ public final class RestorePlan {
         return plan;
     }
 
-    private static void addMarks(BackupChain chain, Backup backup, List<PointInTime> ends) {
-        backup.points().forEach(point -> ends.get(point.getPartition()).add(point));
+    private static void addMarks(BackupChain chain, Backup backup, Map<Integer, PointInTime> ends) {
+        for (BackupPoint point : backup.points()) {
+            Optional.ofNullable(ends.get(point.getPartition())).ifPresent(end -> end.add(point));
+        }
         for (BackupFile file : backup.manifest().getMarksList()) {
-            chain.folder().marks(file).forEach(mark -> ends.get(mark.getPartition()).add(mark));
+            for (TimeMark mark : chain.folder().marks(file)) {
+                Optional.ofNullable(ends.get(mark.getPartition())).ifPresent(end -> end.add(mark));
+            }
         }
     }
 
-    private static List<Integer> partitions(List<PointInTime> ends, Predicate<PointInTime> test) {
-        return IntStream.range(0, ends.size())
-                .filter(each -> test.test(ends.get(each)))
-                .boxed()
+    private static <T> List<Integer> partitions(Map<Integer, T> values, Predicate<T> test) {
+        return values.entrySet().stream()
+                .filter(each -> test.test(each.getValue()))
+                .map(Map.Entry::getKey)
                 .toList();
     }
 
@@ -124,10 +158,21 @@ public final class RestorePlan {
                                         Code.BACKUP_NOT_FOUND,
                                         "no backup contains the position; choose one up to "
                                                 + chain.newest().position()));
-        long[] ends = new long[backup.points().size()];
-        for (int partition = 0; partition < ends.length; partition++) {
-            Position.Place place = position.partitions().get(partition);
-            if (place == null) {
+        SortedMap<Integer, Long> ends = new TreeMap<>();
+        position.partitions()
+                .forEach((partition, place) ->
+                        ends.put(
+                                partition,
+                                place.sequence() < 0
+                                        ? -1
+                                        : endOfTransaction(
+                                                chain.folder(),
+                                                chain.files(backup, partition),
+                                                place.sequence())));
+        completeAncestors(backup, position.partitions().keySet(), ends);
+        for (BackupPoint point : backup.points()) {
+            int partition = point.getPartition();
+            if (ends.putIfAbsent(partition, -1L) == null && point.getParentsCount() == 0) {
                 // The position of an append names one partition. Leaving all others empty would be
                 // a surprise.
                 throw new BackupException(
@@ -135,13 +180,6 @@ public final class RestorePlan {
                         "the position does not name partition %d; add %d:0:-1 to leave it empty, or its end from 'ridgeline backup list --json'"
                                 .formatted(partition, partition));
             }
-            ends[partition] =
-                    place.sequence() < 0
-                            ? -1
-                            : endOfTransaction(
-                                    chain.folder(),
-                                    chain.files(backup, partition),
-                                    place.sequence());
         }
         return new RestorePlan(chain, backup, ends);
     }
@@ -150,8 +188,7 @@ public final class RestorePlan {
         String cluster = Objects.toString(position.cluster(), backup.cluster());
         return position.partitions().entrySet().stream()
                 .allMatch(each ->
-                        each.getKey() >= 0
-                                && each.getKey() < backup.manifest().getPartitionsCount()
+                        backup.increment(each.getKey()).isPresent()
                                 && each.getValue().sequence()
                                         <= Backup.lastSharedSequence(
                                                 backup.point(each.getKey()),
@@ -180,12 +217,28 @@ public final class RestorePlan {
 
     /// {@return the position of the last events, in the original cluster}
     public Position position() {
-        return backup.position(partition -> lastSequences[partition]);
+        return backup.position(lastSequences);
     }
 
     /// {@return the number of events}
     public long events() {
-        return Arrays.stream(lastSequences).map(last -> last + 1).sum();
+        return lastSequences.values().stream().mapToLong(last -> last + 1).sum();
+    }
+
+    /// {@return the partitions to restore, with the splits and merges to repeat}
+    Lineage lineage() {
+        return Backup.lineage(lastSequences.keySet().stream().map(backup::point).toList());
+    }
+
+    /// {@return the last sequence to restore in a partition}
+    long lastSequence(int partition) {
+        return Objects.requireNonNull(lastSequences.get(partition));
+    }
+
+    /// {@return the last sequence to restore in a partition before it ends} Only trims follow.
+    long lastSequenceBeforeEnd(int partition) {
+        BackupPoint point = backup.point(partition);
+        return Math.min(lastSequence(partition), point.hasEndSequence() ? point.getEndSequence() : Long.MAX_VALUE);
     }
 
     /// {@return the files with the events of a partition from a sequence on}
@@ -193,7 +246,7 @@ public final class RestorePlan {
         return chain.files(backup, partition).stream()
                 .filter(file ->
                         file.getLastSequence() >= fromSequence
-                                && file.getFirstSequence() <= lastSequences[partition])
+                                && file.getFirstSequence() <= lastSequence(partition))
                 .toList();
     }
 
@@ -208,7 +261,7 @@ public final class RestorePlan {
             BackupPoint point = each.point(partition);
             long shared =
                     Math.min(
-                            lastSequences[partition],
+                            lastSequence(partition),
                             Backup.lastSharedSequence(point, own.getCluster(), own.getHistory()));
             histories.merge(point.getHistory(), shared, Math::max);
             point.getSkippedList().stream()
@@ -219,7 +272,7 @@ public final class RestorePlan {
                 BeginRestoreRequest.newBuilder()
                         .setPartition(partition)
                         .setRestoreId(id)
-                        .setLastSequence(lastSequences[partition])
+                        .setLastSequence(lastSequence(partition))
                         .addAllSkipped(skipped.values());
         histories.forEach((history, shared) ->
                 request.addAncestors(

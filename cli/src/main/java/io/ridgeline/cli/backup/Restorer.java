@@ -1,15 +1,18 @@
 package io.ridgeline.cli.backup;
 
-import io.ridgeline.api.v1.BeginRestoreRequest;
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.FinishRestoreRequest;
 import io.ridgeline.api.v1.RestoreTransactionsRequest;
 import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.client.Backups;
+import io.ridgeline.client.Lineage;
 import io.ridgeline.client.RidgelineClient;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 
 /// Restores a backup into a new cluster. The cluster keeps the progress, so the same plan resumes
@@ -22,7 +25,11 @@ public final class Restorer {
     private final Backups cluster;
     private final BackupFolder folder;
     private final RestorePlan plan;
-    private final int partitions;
+    private final Lineage lineage;
+    private final Successions successions;
+
+    /// The next sequence of each partition whose restore has begun.
+    private final Map<Integer, Long> next = new ConcurrentHashMap<>();
 
     /// @param client a client of the new cluster
     public Restorer(RidgelineClient client, BackupFolder folder, RestorePlan plan) {
@@ -30,64 +37,98 @@ public final class Restorer {
         this.cluster = client.backups();
         this.folder = folder;
         this.plan = plan;
-        this.partitions = plan.backup().points().size();
+        this.lineage = plan.lineage();
+        this.successions = new Successions(client.operations(), lineage);
     }
 
     /// Checks the cluster and all files that are still needed. Changes nothing.
     public void check() {
-        int found = client.partitions().size();
-        if (found != partitions) {
+        Lineage found = client.lineage();
+        int founding = lineage.founding().size();
+        if (found.founding().size() != founding) {
             throw new BackupException(
                     Code.BACKUP_MISMATCH,
-                    "the backup has %d partitions, and the cluster %d; create a new cluster with ridgeline.partitions=%d"
-                            .formatted(partitions, found, partitions));
+                    "the backup has %d founding partitions, and the cluster %d; create a new cluster with ridgeline.partitions=%d"
+                            .formatted(founding, found.founding().size(), founding));
         }
-        List<Long> next =
+        successions.check();
+        Map<Integer, Long> resumed =
                 PartitionTasks.map(
-                        partitions,
+                        found.partitions(),
                         each ->
                                 cluster.beginRestore(
                                         plan.request(each).toBuilder().setDryRun(true).build()));
         PartitionTasks.run(
-                partitions, each -> plan.files(each, next.get(each)).forEach(folder::transactions));
+                lineage.partitions(),
+                each -> plan.files(each, resumed.getOrDefault(each, 0L)).forEach(folder::transactions));
     }
 
     /// Restores the events. No partition serves clients before all are complete.
     ///
+    /// A parent gets its events up to its end, is split or merged again, and then gets the trims
+    /// that have followed its end.
+    ///
     /// @param progress receives numbers of copied events, on any thread
     public void restore(LongConsumer progress) {
         check();
-        List<Long> next =
-                PartitionTasks.map(partitions, each -> cluster.beginRestore(plan.request(each)));
-        PartitionTasks.run(partitions, each -> copy(plan.request(each), next.get(each), progress));
-        PartitionTasks.run(
-                partitions,
-                each ->
-                        cluster.finishRestore(
-                                FinishRestoreRequest.newBuilder()
-                                        .setPartition(each)
-                                        .setRestoreId(plan.request(each).getRestoreId())
-                                        .build()));
+        begin(lineage.founding());
+        for (Successions.Succession each : successions.all()) {
+            if (each.parents().stream().anyMatch(this::lacksEvents)) {
+                copyEvents(progress);
+            }
+            successions.repeat(each);
+            begin(each.children());
+            each.parents().forEach(parent -> copy(parent, plan.lastSequence(parent), progress));
+        }
+        copyEvents(progress);
+        // A trim in a live partition also writes to its ancestors.
+        PartitionTasks.run(lineage.ancestorsOf(lineage.live()), this::finish);
+        PartitionTasks.run(lineage.live(), this::finish);
     }
 
-    private void copy(BeginRestoreRequest restore, long fromSequence, LongConsumer progress) {
+    private void begin(Collection<Integer> partitions) {
+        next.putAll(PartitionTasks.map(partitions, each -> cluster.beginRestore(plan.request(each))));
+    }
+
+    private boolean lacksEvents(int partition) {
+        return next.getOrDefault(partition, 0L) <= plan.lastSequenceBeforeEnd(partition);
+    }
+
+    /// Fills all partitions that have begun, up to their ends.
+    private void copyEvents(LongConsumer progress) {
+        PartitionTasks.run(
+                next.keySet().stream().filter(this::lacksEvents).sorted().toList(),
+                each -> copy(each, plan.lastSequenceBeforeEnd(each), progress));
+    }
+
+    private void finish(int partition) {
+        cluster.finishRestore(
+                FinishRestoreRequest.newBuilder()
+                        .setPartition(partition)
+                        .setRestoreId(plan.request(partition).getRestoreId())
+                        .build());
+    }
+
+    private void copy(int partition, long lastSequence, LongConsumer progress) {
+        String restoreId = plan.request(partition).getRestoreId();
+        long fromSequence = next.getOrDefault(partition, 0L);
         List<StoredTransaction> page = new ArrayList<>();
         long bytes = 0;
-        for (EventFile file : plan.files(restore.getPartition(), fromSequence)) {
+        for (EventFile file : plan.files(partition, fromSequence)) {
             for (StoredTransaction each : folder.transactions(file)) {
                 if (each.getFirstSequence() < fromSequence
-                        || each.getLastSequence() > restore.getLastSequence()) {
+                        || each.getLastSequence() > lastSequence) {
                     continue;
                 }
                 page.add(each);
                 bytes += each.getPayload().size();
                 if (bytes >= PAGE_BYTES
                         || page.size() == PAGE_TRANSACTIONS_MAX
-                        || each.getLastSequence() == restore.getLastSequence()) {
+                        || each.getLastSequence() == lastSequence) {
                     cluster.restore(
                             RestoreTransactionsRequest.newBuilder()
-                                    .setPartition(restore.getPartition())
-                                    .setRestoreId(restore.getRestoreId())
+                                    .setPartition(partition)
+                                    .setRestoreId(restoreId)
                                     .addAllPayloads(
                                             page.stream()
                                                     .map(StoredTransaction::getPayload)
@@ -100,5 +141,6 @@ public final class Restorer {
                 }
             }
         }
+        next.merge(partition, lastSequence + 1, Math::max);
     }
 }

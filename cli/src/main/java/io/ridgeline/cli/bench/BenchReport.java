@@ -61,7 +61,7 @@ public final class BenchReport {
         report.put("time", Instant.now().truncatedTo(ChronoUnit.SECONDS));
         report.put("version", status.version());
         report.put("nodes", status.members().stream().map(NodeStatus.Member::node).toList());
-        report.put("partitions", client.partitions().size());
+        report.put("partitions", client.lineage().live().size());
         report.put("seconds", seconds);
         try (NodeSamples nodes = new NodeSamples(client.monitoring())) {
             progress.accept("warming up");

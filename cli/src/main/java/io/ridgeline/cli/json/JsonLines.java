@@ -68,12 +68,17 @@ public final class JsonLines {
     }
 
     /// Prints the effect of a change of the layout.
-    public void layoutPlan(LayoutPlan plan, boolean dryRun) {
+    ///
+    /// @param children the new partitions of a split or merge; otherwise empty
+    public void layoutPlan(LayoutPlan plan, List<Integer> children, boolean dryRun) {
         object(() -> {
             json.writeNumberField("version", plan.layout().version());
             json.writeBooleanField("dryRun", dryRun);
             moves("moves", plan.moves());
             json.writeNumberField("copyMillis", plan.copyTime().toMillis());
+            if (!children.isEmpty()) {
+                partitionNumbers("children", children);
+            }
         });
     }
 
@@ -98,12 +103,21 @@ public final class JsonLines {
                 nodeNames("nodes", each.nodes());
                 nodeNames("members", each.members());
                 json.writeStringField("coordinator", each.coordinator());
+                json.writeNumberField("bucket", each.bucket());
+                partitionNumbers("parents", each.parents());
+                partitionNumbers("children", each.children());
+                json.writeBooleanField("planned", each.planned());
                 json.writeEndObject();
             }
             json.writeEndArray();
             moves("remainingMoves", layout.remainingMoves());
             json.writeNumberField("remainingMillis", layout.remainingTime().toMillis());
         });
+    }
+
+    private void partitionNumbers(String field, List<Integer> numbers) throws IOException {
+        json.writeFieldName(field);
+        json.writeArray(numbers.stream().mapToInt(each -> each).toArray(), 0, numbers.size());
     }
 
     private void nodeNames(String field, List<String> names) throws IOException {
@@ -301,6 +315,9 @@ public final class JsonLines {
         json.writeStringField("role", partition.role());
         json.writeNumberField("unconfirmedEntries", partition.unconfirmedEntries());
         json.writeNumberField("logVersion", partition.logVersion());
+        if (!partition.children().isEmpty()) {
+            partitionNumbers("children", partition.children());
+        }
         json.writeEndObject();
     }
 

@@ -12,7 +12,10 @@ final class AllPartitionsFeed implements Feed {
     private final Cursor cursor;
     private final Request request;
     private final boolean endless;
-    private volatile Feed current;
+    
+    /// Null until the partitions are spread over several nodes, if that is known to be needed.
+    private volatile @Nullable Feed current;
+
     private volatile boolean closed;
     private volatile @Nullable CompletableFuture<ClusterMap> awaited;
 
@@ -21,52 +24,53 @@ final class AllPartitionsFeed implements Feed {
         this.cursor = cursor;
         this.request = request;
         this.endless = endless;
-        ClusterMap map = feeds.nodes().map();
-        current =
-                map.needsSeveralNodes()
-                        ? split(map)
-                        : feeds.fromSingleNode(
-                                NodeSelector.any(feeds.nodes(), true), request, endless);
+        if (!feeds.nodes().map().needsSeveralNodes()) {
+            current = feeds.fromSingleNode(NodeSelector.any(feeds.nodes(), true), request, endless);
+        }
     }
 
     @Override
     public byte @Nullable [] next() {
         while (true) {
-            try {
-                return current.next();
-            } catch (FailureException e) {
-                if (e.failure().code() != ErrorCode.NOT_REPLICA
-                        || !(current instanceof SingleNodeFeed)) {
-                    throw e;
+            Feed feed = current;
+            ClusterMap map;
+            if (feed == null) {
+                // With an old map, a reader that begins at the end would get old events of
+                // children.
+                map = cursor.isAnchored() ? feeds.nodes().map() : learn(null);
+            } else {
+                try {
+                    return feed.next();
+                } catch (FailureException e) {
+                    if (e.failure().code() != ErrorCode.NOT_REPLICA
+                            || !(feed instanceof SingleNodeFeed)) {
+                        throw e;
+                    }
+                    map = learn(e);
                 }
-                ClusterMap map = learn(e);
-                if (map == null) {
-                    return null;
-                }
-                current = split(map);
             }
+            if (map == null) {
+                return null;
+            }
+            feed = new MultiNodeFeed(feeds, map, cursor, request, endless);
+            current = feed;
             if (closed) {
-                current.close();
+                feed.close();
             }
         }
     }
 
-    private Feed split(ClusterMap map) {
-        cursor.expect(map.partitions());
-        return new MultiNodeFeed(feeds, map.partitions(), cursor, request, endless);
-    }
-
     /// Finds the nodes that hold each partition.
     ///
-    /// @param refusal thrown if the servers do not know
+    /// @param refusal thrown if the servers do not know; null if they are known to
     /// @return null if the feed was closed meanwhile
-    private @Nullable ClusterMap learn(FailureException refusal) {
+    private @Nullable ClusterMap learn(@Nullable FailureException refusal) {
         while (!closed) {
             CompletableFuture<ClusterMap> learning = feeds.refresher().fetch().copy();
             awaited = learning;
             try {
                 ClusterMap map = learning.get();
-                if (map.hasReplicas()) {
+                if (map.hasReplicas() || refusal == null) {
                     return map;
                 }
             } catch (InterruptedException e) {
@@ -76,7 +80,9 @@ final class AllPartitionsFeed implements Feed {
                 if (!(e.getCause() instanceof FailureException failed)) {
                     throw new IllegalStateException(e.getCause());
                 }
-                if (!closed && !(endless && failed.failure().isTransient())) {
+                boolean retries =
+                        endless && !feeds.nodes().isClosed() && !(refusal == null && feeds.options().failFast());
+                if (!closed && !(retries && failed.failure().isTransient())) {
                     throw failed.failure().toException();
                 }
                 continue;
@@ -89,13 +95,17 @@ final class AllPartitionsFeed implements Feed {
 
     @Override
     public boolean caughtUp() {
-        return current.caughtUp();
+        Feed feed = current;
+        return feed != null && feed.caughtUp();
     }
 
     @Override
     public void close() {
         closed = true;
-        current.close();
+        Feed feed = current;
+        if (feed != null) {
+            feed.close();
+        }
         CompletableFuture<ClusterMap> learning = awaited;
         if (learning != null) {
             learning.completeExceptionally(Feed.cancelled("closed"));

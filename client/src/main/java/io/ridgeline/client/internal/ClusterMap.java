@@ -5,17 +5,20 @@ import io.ridgeline.api.v1.NodeAddress;
 import io.ridgeline.api.v1.PartitionCoordinator;
 import io.ridgeline.api.v1.PartitionReplicas;
 import io.ridgeline.api.v1.SlotRange;
+import io.ridgeline.client.Lineage;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster as its servers have described it: its nodes, the partition of each slot, and for
@@ -32,7 +35,8 @@ public final class ClusterMap {
                     identity(),
                     new int[0],
                     new @Nullable Node[Slots.COUNT],
-                    Collections.emptySortedMap());
+                    Collections.emptySortedMap(),
+                    new Lineage(Collections.emptySortedMap()));
 
     private final Map<String, Node> nodes;
 
@@ -48,6 +52,7 @@ public final class ClusterMap {
     /// unknown.
     private final SortedMap<Integer, List<Node>> replicas;
 
+    private final Lineage lineage;
     private final boolean needsSeveralNodes;
 
     private ClusterMap(
@@ -55,12 +60,14 @@ public final class ClusterMap {
             int[] indexOfSlot,
             int[] partitions,
             @Nullable Node[] coordinators,
-            SortedMap<Integer, List<Node>> replicas) {
+            SortedMap<Integer, List<Node>> replicas,
+            Lineage lineage) {
         this.nodes = nodes;
         this.indexOfSlot = indexOfSlot;
         this.partitions = partitions;
         this.coordinators = coordinators;
         this.replicas = replicas;
+        this.lineage = lineage;
         this.needsSeveralNodes = noneHoldsAll(replicas);
     }
 
@@ -78,7 +85,8 @@ public final class ClusterMap {
     }
 
     /// {@return the map that a server's answer describes} Nodes and replicas that the answer does
-    /// not name are kept, because a server that has just started may not know them yet.
+    /// not name are kept, because a server that has just started may not know them yet. So are
+    /// splits and merges.
     ///
     /// @param nodeAt finds the node at an address; null if there is none
     /// @throws IllegalArgumentException if the answer does not cover all slots
@@ -91,13 +99,21 @@ public final class ClusterMap {
             if (end > Slots.COUNT) {
                 throw new IllegalArgumentException("slots up to " + end);
             }
-            int index = newPartitions.indexOf(range.getPartition());
-            if (index < 0) {
-                index = newPartitions.size();
-                newPartitions.add(range.getPartition());
+            int previous = -1;
+            int index = -1;
+            for (; slot < end; slot++) {
+                // Of two owners of a slot, the later one has the higher number.
+                int known = hasPartitions() ? partitions[indexOfSlot[(int) slot]] : 0;
+                int owner = Math.max(known, range.getPartition());
+                if (owner != previous) {
+                    if (!newPartitions.contains(owner)) {
+                        newPartitions.add(owner);
+                    }
+                    index = newPartitions.indexOf(owner);
+                    previous = owner;
+                }
+                newIndexOfSlot[(int) slot] = index;
             }
-            Arrays.fill(newIndexOfSlot, (int) slot, (int) end, index);
-            slot = end;
         }
         if (slot != Slots.COUNT) {
             throw new IllegalArgumentException("only " + slot + " slots");
@@ -120,7 +136,9 @@ public final class ClusterMap {
                 newNodes.put(each.getNode(), node);
             }
         }
-        SortedMap<Integer, List<Node>> newReplicas = new TreeMap<>();
+        SortedMap<Integer, List<Node>> newReplicas = new TreeMap<>(replicas);
+        SortedMap<Integer, List<Integer>> parents = new TreeMap<>(lineage.parents());
+        newPartitions.forEach(each -> parents.putIfAbsent(each, List.of()));
         for (PartitionReplicas each : routing.getReplicasList()) {
             List<Node> holding = new ArrayList<>();
             for (String name : each.getNodesList()) {
@@ -130,13 +148,15 @@ public final class ClusterMap {
                 }
             }
             newReplicas.put(each.getPartition(), List.copyOf(holding));
+            parents.put(each.getPartition(), each.getParentsList());
         }
         return new ClusterMap(
                 newNodes,
                 newIndexOfSlot,
                 newPartitions.stream().mapToInt(Integer::intValue).toArray(),
                 newCoordinators,
-                newReplicas.isEmpty() ? replicas : newReplicas);
+                newReplicas,
+                parents.equals(lineage.parents()) ? lineage : new Lineage(parents));
     }
 
     /// {@return a map in which the node has a name}
@@ -146,7 +166,7 @@ public final class ClusterMap {
         }
         Map<String, Node> more = new HashMap<>(nodes);
         more.put(name, node);
-        return new ClusterMap(more, indexOfSlot, partitions, coordinators, replicas);
+        return new ClusterMap(more, indexOfSlot, partitions, coordinators, replicas, lineage);
     }
 
     /// {@return a map in which the node coordinates a partition}
@@ -176,7 +196,7 @@ public final class ClusterMap {
         }
         @Nullable Node[] changed = coordinators.clone();
         changed[index] = node;
-        return new ClusterMap(nodes, indexOfSlot, partitions, changed, replicas);
+        return new ClusterMap(nodes, indexOfSlot, partitions, changed, replicas, lineage);
     }
 
     /// {@return a map in which the node coordinates nothing}
@@ -187,7 +207,7 @@ public final class ClusterMap {
                 changed[index] = null;
             }
         }
-        return new ClusterMap(nodes, indexOfSlot, partitions, changed, replicas);
+        return new ClusterMap(nodes, indexOfSlot, partitions, changed, replicas, lineage);
     }
 
     /// {@return the node with a name; null if it is unknown}
@@ -200,14 +220,34 @@ public final class ClusterMap {
         return partitions.length > 0;
     }
 
-    /// {@return the numbers of all partitions; empty while they are unknown}
+    /// {@return the numbers of all partitions, ended or not; empty while they are unknown}
     public SortedSet<Integer> partitions() {
-        SortedSet<Integer> all = new TreeSet<>(Integer::compareUnsigned);
-        for (int partition : partitions) {
-            all.add(partition);
+        return lineage.partitions();
+    }
+
+    /// {@return the splits and merges} It is the same object until there is a new one.
+    public Lineage lineage() {
+        return lineage;
+    }
+
+    boolean contains(int partition) {
+        return lineage.parents().containsKey(partition);
+    }
+
+    /// {@return whether a partition is known, and is not known to have handed on all of its slots}
+    boolean hasSlots(int partition) {
+        return Arrays.stream(partitions).anyMatch(each -> each == partition);
+    }
+
+    /// {@return a test for the partitions that may have events of a slot} These are its partition,
+    /// the ancestors of that, and all that this map does not know.
+    public IntPredicate mayHold(int slot) {
+        Integer current = partitionOf(slot);
+        if (current == null) {
+            return any -> true;
         }
-        all.addAll(replicas.keySet());
-        return all;
+        Set<Integer> ancestors = lineage.ancestorsOf(List.of(current));
+        return each -> each == current || ancestors.contains(each) || !contains(each);
     }
 
     /// {@return the partition of a slot; null if it is unknown}

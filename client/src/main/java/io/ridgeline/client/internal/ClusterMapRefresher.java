@@ -60,6 +60,15 @@ public final class ClusterMapRefresher implements AutoCloseable {
         }
     }
 
+    /// Notes a partition that an answer has named, and asks a server if the map is older than that.
+    public void notePartition(int partition) {
+        nodes.notePartition(partition);
+        ClusterMap map = nodes.map();
+        if (map.hasPartitions() && !map.contains(partition)) {
+            refresh();
+        }
+    }
+
     /// Asks one node once.
     ///
     /// @param onEnd called on the event loop, with null after an answer, or else with the failure

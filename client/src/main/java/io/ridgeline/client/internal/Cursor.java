@@ -4,6 +4,8 @@ import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Source;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,7 +19,8 @@ public final class Cursor {
     private final boolean backward;
     private final boolean complete;
 
-    /// The next version or sequence; null to start where the server does.
+    /// The next version or sequence, or the first offset of a key; null to start where the server
+    /// does.
     private @Nullable Long next;
 
     private final TreeMap<Integer, Tail> seen = new TreeMap<>();
@@ -33,7 +36,7 @@ public final class Cursor {
 
     /// Whether the reader started at a position. Partitions without an entry then start at their
     /// first event, or else where the server starts.
-    private final boolean placed;
+    private boolean placed;
 
     /// Whether a checkpoint has arrived.
     private boolean checkpointed;
@@ -41,8 +44,10 @@ public final class Cursor {
     /// Whether the server has announced that it omits events before the next one.
     private boolean isGapExpected;
 
-    /// All partitions, if several calls share them; else empty.
-    private Set<Integer> expected = Set.of();
+    /// If several calls share the partitions: those that begin at their end. Else null.
+    private @Nullable Set<Integer> expected;
+
+    private final PartitionEnds ends = new PartitionEnds();
 
     /// The last event that was seen of a partition.
     private static final class Tail {
@@ -74,7 +79,7 @@ public final class Cursor {
         this.source = source;
         this.next = next;
         this.backward = backward;
-        this.complete = complete && !(source instanceof Source.OneKey);
+        this.complete = complete;
         this.placed = after != null;
         if (after != null) {
             accept(after);
@@ -83,9 +88,25 @@ public final class Cursor {
 
     /// Prepares for checkpoints that cover only some of the partitions.
     ///
-    /// @param partitions all partitions
+    /// @param partitions those that begin at their end
     void expect(Set<Integer> partitions) {
-        expected = Set.copyOf(partitions);
+        placed = isAnchored();
+        expected = new HashSet<>(partitions);
+    }
+
+    /// Places the reader before the first event of a child, unless that begins at its end. This
+    /// implies the ends of its parents.
+    void beginChild(int child, List<Integer> parents) {
+        Set<Integer> atEnd = expected;
+        if (atEnd != null && !atEnd.contains(child)) {
+            parents.forEach(atEnd::remove);
+            seen.putIfAbsent(child, new Tail(child, 0, -1));
+        }
+    }
+
+    /// {@return the partitions that the reader has read to their end}
+    public PartitionEnds ends() {
+        return ends;
     }
 
     public @Nullable Long next() {
@@ -94,7 +115,8 @@ public final class Cursor {
 
     /// {@return whether the position is complete, so that a reader can resume from it}
     public boolean isAnchored() {
-        return placed || (expected.isEmpty() ? checkpointed : seen.keySet().containsAll(expected));
+        Set<Integer> atEnd = expected;
+        return placed || (atEnd == null ? checkpointed : seen.keySet().containsAll(atEnd));
     }
 
     /// {@return whether the reader's position in a partition is known}
@@ -132,6 +154,11 @@ public final class Cursor {
                 }
                 check(sequence, expected);
             }
+        } else if (source instanceof Source.OneKey) {
+            // Sequences begin again in each partition of the key.
+            if (tail != null && sequence <= tail.sequence) {
+                return false;
+            }
         } else {
             long at = source instanceof Source.OneStream ? version : sequence;
             Long expected = next;
@@ -154,6 +181,9 @@ public final class Cursor {
             tail.history = history;
             tail.sequence = sequence;
         }
+        if (tail != last && followsOneKey()) {
+            seen.keySet().retainAll(Set.of(partition));
+        }
         last = tail;
         isGapExpected = false;
         SessionPosition.Mark mark = tail.mark;
@@ -163,6 +193,11 @@ public final class Cursor {
             mark.note(tail.sequence);
         }
         return true;
+    }
+
+    /// {@return whether the position names only the partition that has the key at that point}
+    private boolean followsOneKey() {
+        return source instanceof Source.OneStream || source instanceof Source.OneKey;
     }
 
     private void check(long found, long expected) {
@@ -180,6 +215,7 @@ public final class Cursor {
     /// Replaces the position at which the reader started.
     void replacePosition(Position position) {
         seen.clear();
+        last = null;
         cluster = null;
         accept(position);
     }
@@ -188,6 +224,11 @@ public final class Cursor {
     public void accept(Position checkpoint) {
         if (checkpoint.cluster() != null) {
             cluster = checkpoint.cluster();
+        }
+        if (followsOneKey()
+                && !checkpoint.partitions().isEmpty()
+                && seen.keySet().retainAll(checkpoint.partitions().keySet())) {
+            last = null;
         }
         checkpoint.partitions().forEach(this::accept);
         checkpointed = true;

@@ -11,8 +11,10 @@ import io.ridgeline.client.Position;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -83,7 +85,7 @@ public final class EventLookup {
         }
         ClusterMap map = nodes.map();
         if (map.needsSeveralNodes()) {
-            return new Search(request, map).begin();
+            return new Search(request).begin();
         }
         return atOneNode(request, NodeSelector.any(nodes, true))
                 .exceptionallyCompose(failed ->
@@ -92,14 +94,16 @@ public final class EventLookup {
                                         .fetch()
                                         .thenCompose(found ->
                                                 found.hasReplicas()
-                                                        ? new Search(request, found).begin()
+                                                        ? new Search(request).begin()
                                                         : CompletableFuture.failedFuture(failed))
                                 : CompletableFuture.failedFuture(reason(failed).toException()));
     }
 
     private Position visible(String partitionKey) {
         return session.including(
-                partitionKey.isEmpty() ? null : nodes.map().partitionOf(Slots.slotOf(partitionKey)),
+                partitionKey.isEmpty()
+                        ? any -> true
+                        : nodes.map().mayHold(Slots.slotOf(partitionKey)),
                 Position.START);
     }
 
@@ -130,15 +134,15 @@ public final class EventLookup {
     /// Asks nodes one by one, always the one that holds most of the remaining partitions.
     private final class Search {
         private final GetEventRequest request;
-        private final SortedSet<Integer> left;
+        private final SortedSet<Integer> left = nodes.partitions();
+        private final Set<Integer> searched = new HashSet<>();
         private final long deadlineNanos = System.nanoTime() + options.timeout().toNanos();
         private final Map<Node, Long> restingUntilNanos = new HashMap<>();
         private final CompletableFuture<Optional<RecordedEvent>> result = new CompletableFuture<>();
         private @Nullable Failure last;
 
-        Search(GetEventRequest request, ClusterMap map) {
+        Search(GetEventRequest request) {
             this.request = request;
-            this.left = map.partitions();
         }
 
         CompletableFuture<Optional<RecordedEvent>> begin() {
@@ -150,11 +154,24 @@ public final class EventLookup {
             long now = System.nanoTime();
             ClusterMap map = nodes.map();
             if (left.isEmpty()) {
-                result.complete(Optional.empty());
+                var unused = refresher.fetch().whenCompleteAsync((any, failed) -> searchChildren(failed), loop);
             } else if (deadlineNanos - now <= 0) {
                 giveUp();
             } else {
                 best(map, now).ifPresentOrElse(node -> ask(node, map, now), () -> pause(map));
+            }
+        }
+
+        /// Continues in the partitions that a split or merge has added.
+        private void searchChildren(@Nullable Throwable failed) {
+            left.addAll(nodes.partitions());
+            left.removeAll(searched);
+            if (failed != null) {
+                result.completeExceptionally(failed);
+            } else if (left.isEmpty()) {
+                result.complete(Optional.empty());
+            } else {
+                step();
             }
         }
 
@@ -181,10 +198,12 @@ public final class EventLookup {
 
         private void onFailure(Node node, SortedSet<Integer> held, Failure failure) {
             Failure reason = UnaryCalls.notHappened(failure, node);
-            if (reason.code() == ErrorCode.NOT_FOUND) {
+            boolean isBehind = nodes.isBehind(reason);
+            if (reason.code() == ErrorCode.NOT_FOUND && !isBehind) {
                 node.answered();
                 left.removeAll(held);
-            } else if (!reason.isTransient()) {
+                searched.addAll(held);
+            } else if (!reason.isTransient() && !isBehind) {
                 result.completeExceptionally(reason.toException());
                 return;
             } else {

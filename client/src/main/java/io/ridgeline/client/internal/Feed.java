@@ -48,6 +48,14 @@ public interface Feed extends AutoCloseable {
         }
     }
 
+    /// Discards all messages up to the end.
+    default void drain() {
+        byte[] message;
+        do {
+            message = next();
+        } while (message != null);
+    }
+
     /// {@return the exception for a feed that was closed or interrupted}
     static FailureException cancelled(String message) {
         return Failure.of(ErrorCode.CANCELLED, Outcome.NOTHING_HAPPENED, message).toException();

@@ -35,7 +35,7 @@ public record FeedFactory(
             return position;
         }
         try (Feed empty = openCheck(position)) {
-            empty.next();
+            empty.drain();
         }
         return inThisCluster(position);
     }
@@ -45,7 +45,7 @@ public record FeedFactory(
         return own != null && position.cluster() != null && !own.equals(position.cluster());
     }
 
-    /// {@return a read without messages, which fails if a partition refuses the position}
+    /// {@return a read without events, which fails if a partition refuses the position}
     Feed openCheck(Position position) {
         ReadAllRequest request =
                 ReadAllRequest.newBuilder()

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// other nodes take over its partitions from the reader's position. When it comes back, an endless
 /// feed rebalances the shares.
 ///
-/// Each partition is in the share of one call, or waits for a node, or has been read to its end.
+/// Each partition is in the share of one call, or waits for a node or for its parents, or has been
+/// read to its end.
 /// Each call keeps only a few messages here, so memory is limited by the number of nodes.
 final class MultiNodeFeed implements Feed {
     /// The interval at which the feed looks for nodes for the waiting partitions.
@@ -54,6 +55,7 @@ final class MultiNodeFeed implements Feed {
     /// because a node refuses a call as a whole.
     private final SortedSet<Integer> refused = new TreeSet<>();
 
+    private final ReadOrder order;
     private final Rebalancer rebalancing;
     private @Nullable Share last;
     private @Nullable Failure lastFailure;
@@ -87,7 +89,7 @@ final class MultiNodeFeed implements Feed {
 
     MultiNodeFeed(
             FeedFactory feeds,
-            SortedSet<Integer> partitions,
+            ClusterMap map,
             Cursor cursor,
             Request request,
             boolean endless) {
@@ -97,7 +99,8 @@ final class MultiNodeFeed implements Feed {
         this.cursor = cursor;
         this.request = request;
         this.endless = endless;
-        this.waiting = new TreeSet<>(partitions);
+        this.order = new ReadOrder(cursor, map);
+        this.waiting = order.takeDue(map);
         this.rebalancing = new Rebalancer(feeds, options.rebalancing().toNanos());
     }
 
@@ -110,6 +113,7 @@ final class MultiNodeFeed implements Feed {
                     close();
                     throw Feed.cancelled("the client was closed");
                 }
+                followEnds();
                 dealOut();
                 rebalance();
                 if (shares.isEmpty() && waiting.isEmpty()) {
@@ -142,6 +146,25 @@ final class MultiNodeFeed implements Feed {
         }
     }
 
+    /// Replaces the partitions that have ended by the children that may begin.
+    private void followEnds() {
+        ClusterMap map = nodes.map();
+        if (!order.hasChanged(map)) {
+            return;
+        }
+        shares.forEach((call, share) -> {
+            share.partitions.removeIf(cursor.ends()::contains);
+            if (share.partitions.isEmpty()) {
+                shares.remove(call);
+                call.cancel();
+            }
+        });
+        SortedSet<Integer> due = order.takeDue(map);
+        due.forEach(refresher::notePartition);
+        waiting.addAll(due);
+        retryNanos = System.nanoTime();
+    }
+
     private void onMessage(Node node, Share share) {
         last = share;
         if (!share.answered) {
@@ -167,7 +190,7 @@ final class MultiNodeFeed implements Feed {
         long now = System.nanoTime();
         if (failure.code() == ErrorCode.UNAVAILABLE) {
             node.failed(now, !share.answered, failure.message());
-        } else if (failure.isTransient()) {
+        } else if (failure.isTransient() || nodes.isBehind(failure)) {
             rest(node, share, failure, now);
         } else if (!request.isMended(failure)) {
             close();
@@ -221,7 +244,11 @@ final class MultiNodeFeed implements Feed {
                 });
         if (!waiting.isEmpty()) {
             retryNanos = now + RETRY_NANOS;
-            ask(now);
+            if (waiting.stream().allMatch(map::contains)) {
+                ask(now);
+            } else {
+                refresher.refreshIfDue();
+            }
             failIfUnreachable(map);
             failIfOverdue(waiting, now);
         }

@@ -36,7 +36,9 @@ public final class NodeSelector {
         /// Several nodes, if none holds all partitions. The caller then splits the request.
         SEVERAL_NODES,
         /// The coordinator of the partition.
-        COORDINATOR
+        COORDINATOR,
+        /// The coordinator, for a command whose `NOT_FOUND` can be about an event.
+        COORDINATOR_OF_EVENT
     }
 
     private NodeSelector(
@@ -61,6 +63,11 @@ public final class NodeSelector {
     /// It begins with any node, whose refusal names the coordinator.
     public static NodeSelector coordinator(Nodes nodes) {
         return new NodeSelector(nodes, List::of, () -> {}, Needed.COORDINATOR);
+    }
+
+    /// {@return a selector like [#coordinator], for a command about an event that may not exist}
+    public static NodeSelector coordinatorOfEvent(Nodes nodes) {
+        return new NodeSelector(nodes, List::of, () -> {}, Needed.COORDINATOR_OF_EVENT);
     }
 
     /// {@return a selector for a request about a partition key of a slot}
@@ -110,6 +117,9 @@ public final class NodeSelector {
 
     /// {@return whether another attempt may succeed}
     boolean mayRetry(Failure failure) {
+        if (nodes.isBehind(failure)) {
+            return needed != Needed.COORDINATOR_OF_EVENT;
+        }
         return failure.isTransient()
                 && !(needed == Needed.SEVERAL_NODES && failure.code() == ErrorCode.NOT_REPLICA);
     }
@@ -126,7 +136,7 @@ public final class NodeSelector {
                 named = holders;
                 return isNew;
             }
-        } else if (needed == Needed.COORDINATOR && failure.code() == ErrorCode.NOT_COORDINATOR) {
+        } else if ((needed == Needed.COORDINATOR || needed == Needed.COORDINATOR_OF_EVENT) && failure.code() == ErrorCode.NOT_COORDINATOR) {
             others.add(node);
             List<Node> before = named;
             named = named(failure, "coordinator_address");

@@ -8,6 +8,7 @@ import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -27,6 +28,9 @@ public final class Nodes {
 
     private final PartitionBackoff partitionBackoff = new PartitionBackoff();
     private final Set<String> wrongAddresses = ConcurrentHashMap.newKeySet();
+
+    /// The partitions that answers have named, which the map may lack after a split or merge.
+    private final Set<Integer> namedPartitions = ConcurrentHashMap.newKeySet();
 
     private volatile ClusterMap map = ClusterMap.UNKNOWN;
     private volatile int preferred;
@@ -49,6 +53,25 @@ public final class Nodes {
     /// {@return the latest map of the cluster}
     public ClusterMap map() {
         return map;
+    }
+
+    /// Notes a partition that an answer has named.
+    void notePartition(int partition) {
+        namedPartitions.add(partition);
+    }
+
+    /// {@return all partitions that are known to exist, even if the map lacks them}
+    SortedSet<Integer> partitions() {
+        SortedSet<Integer> all = map.partitions();
+        all.addAll(namedPartitions);
+        return all;
+    }
+
+    /// {@return whether a node has denied a partition that exists} It has not learned of a split or
+    /// merge yet.
+    boolean isBehind(Failure failure) {
+        Integer partition = failure.code() == ErrorCode.NOT_FOUND ? failure.partition() : null;
+        return partition != null && partitions().contains(partition);
     }
 
     private synchronized void update(UnaryOperator<ClusterMap> change) {
@@ -189,7 +212,7 @@ public final class Nodes {
 
     /// Learns the coordinator of a partition from an answer.
     ///
-    /// @return false if the answer lacks an address, or the partition's slots are unknown
+    /// @return false if the answer lacks an address, or the map lacks the partition
     public boolean learn(PartitionCoordinator coordinator) {
         Node node = coordinator.getAddress().isEmpty() ? null : at(coordinator.getAddress());
         if (node == null) {
@@ -198,7 +221,7 @@ public final class Nodes {
         update(current ->
                 current.withNode(coordinator.getNode(), node)
                         .withCoordinator(coordinator.getPartition(), node));
-        return map.hasPartitions();
+        return map.contains(coordinator.getPartition());
     }
 
     /// Learns the map of the cluster.

@@ -52,7 +52,7 @@ final class RestoredPositionFeed implements Feed {
             try (Feed empty = feeds.openCheck(position)) {
                 check = empty;
                 if (!closed) {
-                    empty.next();
+                    empty.drain();
                 }
                 break;
             } catch (FailureException e) {

@@ -13,12 +13,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 
 /// The last event of each partition that this client has written or read. Its reads show at least
 /// these events, whichever node answers (read your writes, monotonic reads). Thread-safe.
 public final class SessionPosition {
     private final ClusterIdentity cluster;
+    private final IntConsumer onNewPartition;
     private final Map<Integer, Mark> marks = new ConcurrentHashMap<>();
 
     /// The last event of one partition.
@@ -38,8 +40,10 @@ public final class SessionPosition {
         }
     }
 
-    public SessionPosition(ClusterIdentity cluster) {
+    /// @param onNewPartition called when the first event of a partition is noted; must not block
+    public SessionPosition(ClusterIdentity cluster, IntConsumer onNewPartition) {
         this.cluster = cluster;
+        this.onNewPartition = onNewPartition;
     }
 
     /// {@return the cluster of this client}
@@ -52,6 +56,9 @@ public final class SessionPosition {
     /// @return the entry, which notes later events of the same partition and history at less cost
     Mark note(int partition, int history, long sequence) {
         Mark mark = marks.get(partition);
+        if (mark == null) {
+            onNewPartition.accept(partition);
+        }
         if (mark == null || mark.history != history) {
             mark =
                     marks.merge(
@@ -115,18 +122,15 @@ public final class SessionPosition {
 
     /// {@return the position that a read must include}
     ///
-    /// @param partition the partition to read; null for all, or if it is unknown
+    /// @param isRead whether the read may concern a partition
     /// @param more a position that the caller asks for in addition
-    public Position including(@Nullable Integer partition, Position more) {
+    public Position including(IntPredicate isRead, Position more) {
         TreeMap<Integer, Position.Place> places = new TreeMap<>(more.partitions());
-        if (partition == null) {
-            marks.forEach((each, mark) -> include(each, mark, places));
-        } else {
-            Mark mark = marks.get(partition);
-            if (mark != null) {
-                include(partition, mark, places);
+        marks.forEach((each, mark) -> {
+            if (isRead.test(each)) {
+                include(each, mark, places);
             }
-        }
+        });
         return new Position(more.cluster() == null ? cluster.id() : more.cluster(), places);
     }
 

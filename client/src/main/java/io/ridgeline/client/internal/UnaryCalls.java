@@ -170,6 +170,11 @@ public final class UnaryCalls {
         return command(method, request, NodeSelector.coordinator(nodes));
     }
 
+    /// Sends a command like [#command], about an event that may not exist.
+    public <Q, R> CompletableFuture<R> commandOnEvent(MethodDescriptor<Q, R> method, Q request) {
+        return command(method, request, NodeSelector.coordinatorOfEvent(nodes));
+    }
+
     /// Sends a command with a selector that may know the coordinator from an earlier one.
     public <Q, R> CompletableFuture<R> command(
             MethodDescriptor<Q, R> method, Q request, NodeSelector candidates) {

@@ -17,6 +17,8 @@ import io.ridgeline.api.v1.Direction;
 import io.ridgeline.api.v1.Error;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.GetBoundsRequest;
+import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.GetEventResponse;
 import io.ridgeline.api.v1.GetRoutingRequest;
@@ -27,18 +29,20 @@ import io.ridgeline.api.v1.PartitionReplicas;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
+import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.RecordedEvent;
-import io.ridgeline.api.v1.SlotRange;
 import io.ridgeline.api.v1.SubscribeFrame;
+import io.ridgeline.api.v1.SubscribeFrame.PartitionEnded;
 import io.ridgeline.api.v1.SubscribeRequest;
-import io.ridgeline.client.internal.Slots;
+import io.ridgeline.client.Lineage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 
@@ -196,6 +200,7 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
                 cut(
                         server.store.partition(request.getPartition()).stream()
                                 .filter(it -> it.getSequence() > place)
+                                .filter(it -> it.getCreatedMicros() >= request.getFilter().getCreatedFromMicros())
                                 .toList(),
                         request.hasFromSequence(),
                         request.getFromSequence(),
@@ -209,16 +214,51 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
         server.readAlls.add(request);
         Set<Integer> asked = server.requestedPartitions(request.getPartitionsList());
         if (!refuses(asked, answers)) {
+            List<PartitionEnded> ends =
+                    asked.stream().flatMap(each -> server.store.ended(each).stream()).toList();
             List<RecordedEvent> events = after(request.getAfter(), asked);
-            send(
-                    cut(
-                            events,
-                            false,
-                            0,
-                            false,
-                            request.hasLimit() ? request.getLimit() : Long.MAX_VALUE),
-                    answers);
+            long limit = request.hasLimit() ? request.getLimit() : Long.MAX_VALUE;
+            send(cut(events, false, 0, false, limit), limit < events.size() ? List.of() : ends, answers);
         }
+    }
+
+    @Override
+    public void readQuery(ReadQueryRequest request, StreamObserver<ReadResponse> answers) {
+        int newest = request.getAfter().getPartitionsList().stream().mapToInt(PartitionPosition::getPartition).max().orElse(0);
+        List<RecordedEvent> events = new ArrayList<>();
+        long firstOffset = 0;
+        for (int partition : server.store.partitionsOf(request.getPartitionKey())) {
+            List<RecordedEvent> log = server.store.partition(partition);
+            for (RecordedEvent event : log) {
+                if (event.getStream().equals(request.getPartitionKey())
+                        && firstOffset + event.getSequence() >= request.getFromSequence()
+                        && partition >= newest
+                        && event.getSequence() > place(request.getAfter(), partition)) {
+                    events.add(event);
+                }
+            }
+            firstOffset += log.size();
+        }
+        send(events, answers);
+    }
+
+    @Override
+    public void getBounds(GetBoundsRequest request, StreamObserver<GetBoundsResponse> answers) {
+        GetBoundsResponse.Builder bounds = GetBoundsResponse.newBuilder();
+        if (request.hasPartitionKey()) {
+            SortedSet<Integer> all = server.store.partitionsOf(request.getPartitionKey());
+            all.headSet(all.last()).forEach(each -> bounds.addAncestors(end(each)));
+            bounds.setEnd(end(all.last()));
+        } else {
+            server.store.ended(request.getPartition()).ifPresent(bounds::setEnded);
+            bounds.setEnd(end(request.getPartition()));
+        }
+        answers.onNext(bounds.build());
+        answers.onCompleted();
+    }
+
+    private PartitionPosition end(int partition) {
+        return place(partition, server.store.partition(partition).size() - 1L);
     }
 
     /// {@return the sequence of a partition in a position; -1 if there is none}
@@ -297,16 +337,23 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
             super.getRouting(request, answers);
             return;
         }
+        GetRoutingResponse frozen = server.frozenRouting;
+        answers.onNext(frozen == null ? routing(server) : frozen);
+        answers.onCompleted();
+    }
+
+    static GetRoutingResponse routing(FakeServer server) {
         GetRoutingResponse.Builder routing = GetRoutingResponse.newBuilder();
-        for (int i = 0; i < InMemoryEventStore.PARTITIONS; i++) {
-            int partition = i;
-            routing.addSlots(
-                    SlotRange.newBuilder()
-                            .setCount(Slots.COUNT / InMemoryEventStore.PARTITIONS)
-                            .setPartition(i));
+        Lineage lineage;
+        synchronized (server.store) {
+            lineage = server.store.lineage();
+            routing.addAllSlots(server.store.slots());
+        }
+        for (int partition : lineage.partitions()) {
             routing.addReplicas(
                     PartitionReplicas.newBuilder()
-                            .setPartition(i)
+                            .setPartition(partition)
+                            .addAllParents(lineage.parentsOf(partition))
                             .addAllNodes(
                                     server.cluster().stream()
                                             .filter(it -> it.holds(partition))
@@ -319,8 +366,7 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
                                 NodeAddress.newBuilder()
                                         .setNode(it.name)
                                         .setAddress(it.address())));
-        answers.onNext(routing.build());
-        answers.onCompleted();
+        return routing.build();
     }
 
     private List<RecordedEvent> after(Position position, Set<Integer> partitions) {
@@ -353,6 +399,10 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
     }
 
     private void send(List<RecordedEvent> events, StreamObserver<ReadResponse> answers) {
+        send(events, List.of(), answers);
+    }
+
+    private void send(List<RecordedEvent> events, List<PartitionEnded> ends, StreamObserver<ReadResponse> answers) {
         ServerCallStreamObserver<ReadResponse> call =
                 (ServerCallStreamObserver<ReadResponse>) answers;
         int[] at = {0, 0};
@@ -360,6 +410,7 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
             while (call.isReady() && at[0] >= 0) {
                 if (at[0] >= events.size()) {
                     at[0] = -1;
+                    ends.forEach(it -> call.onNext(ReadResponse.newBuilder().setEnded(it).build()));
                     call.onCompleted();
                 } else if (at[1]++ == server.breakingAfter) {
                     at[0] = -1;

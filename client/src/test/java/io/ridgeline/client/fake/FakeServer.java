@@ -8,6 +8,7 @@ import io.ridgeline.api.v1.AppendResult;
 import io.ridgeline.api.v1.AppendStreamRequest;
 import io.ridgeline.api.v1.Error;
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.GetRoutingResponse;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
@@ -30,6 +31,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 
 /// An in-memory server on the loopback interface, which can simulate failures.
 public final class FakeServer implements AutoCloseable {
@@ -56,6 +58,7 @@ public final class FakeServer implements AutoCloseable {
     final AtomicInteger notReplicaErrors = new AtomicInteger();
     final AtomicInteger routingRequests = new AtomicInteger();
     final List<Position> requiredPositions = new CopyOnWriteArrayList<>();
+    volatile @Nullable GetRoutingResponse frozenRouting;
     private volatile String clusterId = "";
     private volatile Set<Integer> partitions = ALL;
     private volatile List<FakeServer> cluster = List.of();
@@ -220,6 +223,16 @@ public final class FakeServer implements AutoCloseable {
         return unreadable;
     }
 
+    /// Answers `GetRouting` with the present partitions, whatever splits and merges follow.
+    public void freezeRouting() {
+        frozenRouting = FakeEventStore.routing(this);
+    }
+
+    /// Answers `GetRouting` with the current partitions again.
+    public void thawRouting() {
+        frozenRouting = null;
+    }
+
     /// {@return all servers of the cluster}
     List<FakeServer> cluster() {
         return cluster;
@@ -236,7 +249,7 @@ public final class FakeServer implements AutoCloseable {
 
     /// {@return the partitions of a request; all if it names none}
     Set<Integer> requestedPartitions(List<Integer> named) {
-        return new TreeSet<>(named.isEmpty() ? ALL : named);
+        return new TreeSet<>(named.isEmpty() ? store.lineage().partitions() : named);
     }
 
     /// {@return the requested partitions of each `ReadAll` call; empty for all}

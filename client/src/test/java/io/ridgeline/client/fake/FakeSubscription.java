@@ -2,6 +2,7 @@ package io.ridgeline.client.fake;
 
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.Position;
@@ -10,15 +11,19 @@ import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /// A subscription, which checks for new events after every append.
 final class FakeSubscription {
+    private static final int PARTITIONS_MAX = 32;
+
     private final FakeServer server;
     private final SubscribeRequest request;
     private final ServerCallStreamObserver<SubscribeFrame> call;
     private final Set<Integer> partitions;
-    private final long[] next = new long[InMemoryEventStore.PARTITIONS];
+    private final long[] next = new long[PARTITIONS_MAX];
     private long nextVersion;
     private long caughtUpAt = -1;
     private int frames;
@@ -31,7 +36,7 @@ final class FakeSubscription {
         this.server = server;
         this.request = request;
         this.call = call;
-        this.partitions = partitions(server, request);
+        this.partitions = new TreeSet<>(partitions(server, request));
     }
 
     /// {@return the partitions that a request covers}
@@ -93,6 +98,9 @@ final class FakeSubscription {
         while (!ended && call.isReady()) {
             List<RecordedEvent> looked = look();
             if (looked.isEmpty()) {
+                if (!request.hasStream() && reportsAnEnd()) {
+                    continue;
+                }
                 if (caughtUpAt >= 0) {
                     caughtUpAt = -1;
                     call.onNext(
@@ -124,6 +132,36 @@ final class FakeSubscription {
                                         SubscribeFrame.Events.newBuilder().addAllEvents(matching))
                                 .build());
             }
+        }
+    }
+
+    /// {@return whether a partition that was sent completely has ended}
+    private boolean reportsAnEnd() {
+        for (int partition : partitions) {
+            var end = server.store.ended(partition).filter(it -> next[partition] > it.getLastSequence());
+            if (end.isPresent()) {
+                partitions.remove(partition);
+                call.onNext(SubscribeFrame.newBuilder().setPartitionEnded(end.get()).build());
+                if (request.hasAll() && request.getAll().getPartitionsCount() == 0) {
+                    follow(end.get().getChildrenList());
+                } else if (partitions.isEmpty()) {
+                    ended = true;
+                    call.onCompleted();
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void follow(List<Integer> children) {
+        if (children.stream().allMatch(server::holds)) {
+            partitions.addAll(children);
+        } else {
+            ended = true;
+            call.onError(
+                    FakeEventStore.exception(
+                            InMemoryEventStore.error(ErrorCode.NOT_REPLICA, "not here", Map.of()).getError()));
         }
     }
 

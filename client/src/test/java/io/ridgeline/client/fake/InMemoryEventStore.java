@@ -11,12 +11,16 @@ import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.api.v1.SlotRange;
 import io.ridgeline.api.v1.StreamCondition;
 import io.ridgeline.api.v1.StreamVersions;
+import io.ridgeline.api.v1.SubscribeFrame.PartitionEnded;
 import io.ridgeline.api.v1.Tag;
+import io.ridgeline.client.Lineage;
 import io.ridgeline.client.internal.Slots;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -24,12 +28,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A simple in-memory model of the event store: lists and maps with a single lock.
 public final class InMemoryEventStore {
-    /// The number of partitions.
+    /// The number of partitions before any split or merge.
     public static final int PARTITIONS = 4;
 
     /// The time of events without one: 2026-11-01, in microseconds.
@@ -40,6 +48,9 @@ public final class InMemoryEventStore {
     private final Map<IdKey, Done> doneById = new HashMap<>();
     private final List<Runnable> listeners = new ArrayList<>();
 
+    private final int[] partitionOfSlot = new int[Slots.COUNT];
+    private final SortedMap<Integer, List<Integer>> parents = new TreeMap<>();
+
     private record StreamKey(String partitionKey, String stream) {}
 
     private record IdKey(String partitionKey, ByteString id) {}
@@ -49,11 +60,93 @@ public final class InMemoryEventStore {
     /// Creates an empty store.
     public InMemoryEventStore() {
         for (int i = 0; i < PARTITIONS; i++) {
-            partitions.add(new ArrayList<>());
+            addPartition(List.of());
         }
+        Arrays.setAll(partitionOfSlot, slot -> slot / (Slots.COUNT / PARTITIONS));
     }
 
-    /// {@return the partition of a key; each partition has the same number of consecutive slots}
+    private int addPartition(List<Integer> ownParents) {
+        parents.put(partitions.size(), ownParents);
+        partitions.add(new ArrayList<>());
+        return partitions.size() - 1;
+    }
+
+    /// Ends a partition. Its children get the next two numbers.
+    public void split(int parent) {
+        change(() -> {
+            int[] slots = slotsOf(List.of(parent));
+            int lower = addPartition(List.of(parent));
+            int upper = addPartition(List.of(parent));
+            for (int i = 0; i < slots.length; i++) {
+                partitionOfSlot[slots[i]] = i < slots.length / 2 ? lower : upper;
+            }
+        });
+    }
+
+    /// Ends two partitions. Their child gets the next number.
+    public void merge(int first, int second) {
+        change(() -> {
+            int child = addPartition(List.of(first, second));
+            for (int slot : slotsOf(List.of(first, second))) {
+                partitionOfSlot[slot] = child;
+            }
+        });
+    }
+
+    private int[] slotsOf(List<Integer> owners) {
+        return IntStream.range(0, Slots.COUNT).filter(slot -> owners.contains(partitionOfSlot[slot])).toArray();
+    }
+
+    private void change(Runnable change) {
+        List<Runnable> toCall;
+        synchronized (this) {
+            change.run();
+            toCall = List.copyOf(listeners);
+        }
+        toCall.forEach(Runnable::run);
+    }
+
+    /// {@return all partitions}
+    public synchronized Lineage lineage() {
+        return new Lineage(parents);
+    }
+
+    /// {@return the partition that takes the writes of a key now}
+    public synchronized int currentPartitionOf(String partitionKey) {
+        return partitionOfSlot[Slots.slotOf(partitionKey)];
+    }
+
+    /// {@return the partitions that have had a key, oldest first} Only for keys without merges.
+    synchronized SortedSet<Integer> partitionsOf(String partitionKey) {
+        SortedSet<Integer> all = lineage().ancestorsOf(List.of(currentPartitionOf(partitionKey)));
+        all.add(currentPartitionOf(partitionKey));
+        return all;
+    }
+
+    synchronized List<SlotRange> slots() {
+        List<SlotRange> ranges = new ArrayList<>();
+        int first = 0;
+        for (int end = 1; end <= Slots.COUNT; end++) {
+            if (end == Slots.COUNT || partitionOfSlot[end] != partitionOfSlot[first]) {
+                ranges.add(SlotRange.newBuilder().setCount(end - first).setPartition(partitionOfSlot[first]).build());
+                first = end;
+            }
+        }
+        return ranges;
+    }
+
+    /// {@return the end of a partition; empty if it is live}
+    synchronized Optional<PartitionEnded> ended(int partition) {
+        return Optional.of(
+                        PartitionEnded.newBuilder()
+                                .setPartition(partition)
+                                .setLastSequence(partition(partition).size() - 1L)
+                                .addAllChildren(lineage().childrenOf(partition))
+                                .build())
+                .filter(it -> it.getChildrenCount() > 0);
+    }
+
+    /// {@return the first partition of a key; each partition has the same number of consecutive slots}
     public static int partitionOf(String partitionKey) {
         return Slots.slotOf(partitionKey) / (Slots.COUNT / PARTITIONS);
     }
@@ -151,7 +244,7 @@ public final class InMemoryEventStore {
     }
 
     private AppendResponse apply(String key, AppendRequest request) {
-        int partition = partitionOf(key);
+        int partition = currentPartitionOf(key);
         List<RecordedEvent> log = partitions.get(partition);
         long first = log.size();
         Map<String, StreamVersions.Builder> versions = new LinkedHashMap<>();
@@ -227,7 +320,7 @@ public final class InMemoryEventStore {
 
     /// {@return a copy of the events of a partition}
     public synchronized List<RecordedEvent> partition(int partition) {
-        return partition < PARTITIONS ? List.copyOf(partitions.get(partition)) : List.of();
+        return partition < partitions.size() ? List.copyOf(partitions.get(partition)) : List.of();
     }
 
     /// {@return the number of events}
@@ -250,7 +343,7 @@ public final class InMemoryEventStore {
     /// {@return the end position of all partitions}
     public synchronized Position end() {
         Position.Builder position = Position.newBuilder();
-        for (int i = 0; i < PARTITIONS; i++) {
+        for (int i = 0; i < partitions.size(); i++) {
             position.addPartitions(
                     PartitionPosition.newBuilder()
                             .setPartition(i)

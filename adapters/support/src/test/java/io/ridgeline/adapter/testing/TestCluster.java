@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ridgeline.adapter.local.LocalRidgeline;
+import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.NodeStatus;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
@@ -104,6 +105,14 @@ public final class TestCluster {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /// Splits the partition of a key, and waits until its children have begun.
+    public void splitPartitionOf(String key) {
+        int parent = client.end(Source.key(key)).partitions().firstKey();
+        client.operations().changeLayout(LayoutChange.split(parent));
+        await().atMost(PATIENCE)
+                .until(() -> client.end(Source.key(key)).partitions().firstKey() != parent);
     }
 
     /// Freezes the coordinator of a key's partition, and kills it with SIGKILL a moment later. The

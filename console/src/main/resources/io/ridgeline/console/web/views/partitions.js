@@ -9,6 +9,8 @@ function replica(lag) {
   return badge(state + distance, lag.degraded ? 'warning' : '');
 }
 
+const ended = ({ children }) => (children.length ? badge(`ended, continues in ${children.join(' and ')}`) : nothing);
+
 const takeover = ({ lastTakeover: last }) => (last ? html`${time(last.timeMillis)} <small>${last.cause}</small>` : '–');
 
 export function partitions({ cluster, session, parameters: { node, only } }) {
@@ -19,7 +21,7 @@ export function partitions({ cluster, session, parameters: { node, only } }) {
       ? html`<a href=${link('events', { partition })}>${count(watermark + 1)}</a>`
       : count(watermark + 1);
   const columns = [
-    ['Partition', (each) => partitionName(each.partition)],
+    ['Partition', (each) => html`${partitionName(each.partition)} ${ended(each)}`],
     ['Coordinator', (each) => each.coordinator || badge('none answers', 'critical')],
     ['Epoch', (each) => each.epoch, 'number'],
     ['Events', events, 'number'],
