@@ -31,6 +31,7 @@ final class BackupCommand {
         fields.put("time", backup.time());
         fields.put("cluster", backup.cluster());
         fields.put("partitions", backup.points().size());
+        fields.put("foundingPartitions", backup.lineage().founding().size());
         fields.put("events", backup.events());
         fields.put("addedEvents", backup.addedEvents());
         fields.put("addedBytes", backup.addedBytes());
@@ -104,8 +105,8 @@ final class BackupCommand {
             if (!common.json) {
                 terminal()
                         .line(
-                                "cluster %s, %d partitions"
-                                        .formatted(newest.cluster(), newest.points().size()));
+                                "cluster %s, %d founding partitions"
+                                        .formatted(newest.cluster(), newest.lineage().founding().size()));
                 if (chain.hasIncomplete()) {
                     terminal()
                             .line(

@@ -17,8 +17,10 @@ import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
+import io.ridgeline.client.KeyOffsets;
 import io.ridgeline.client.NodeStatus;
 import io.ridgeline.client.Position;
+import io.ridgeline.client.Query;
 import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.Read;
 import io.ridgeline.client.RecordedEvent;
@@ -50,11 +52,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -401,6 +405,64 @@ class BackupIT {
     }
 
     /// Waits until a node has recorded, by itself, a mark with an event.
+    @Test
+    @Order(0)
+    void aRestoreRepeatsSplitsAndMerges() {
+        String key = streamIn(0);
+        try (LocalCluster source = cluster("split", 1, 1).start();
+                RidgelineClient writer = connect(source.addresses())) {
+            appendRounds(writer, 2);
+            Position beforeSplit = writer.end(Source.all());
+            run(source, "backup", "create", "splits");
+            assertThat(succeeded(command(source, "partition", "split", "0", "--wait").run(PATIENCE)).out())
+                    .contains("\"children\":[4,5]");
+            appendRounds(writer, 1);
+            Position checkpoint = writer.end(Source.all());
+            succeeded(command(source, "partition", "merge", "5", "2", "--wait").run(PATIENCE));
+            appendRounds(writer, 1);
+            writer.trim(key).upTo(0).send();
+            run(source, "backup", "create", "splits");
+
+            try (LocalCluster restored = cluster("split-restored", 3, 1).start();
+                    RidgelineClient reader = connect(restored.addresses())) {
+                kill(command(restored, "restore", "splits"), () -> reader.partitions().contains(4));
+                run(restored, "restore", "splits");
+                assertThat(reader.lineage()).isEqualTo(writer.lineage());
+                for (Position after : List.of(Position.START, beforeSplit, checkpoint)) {
+                    assertThat(places(reader, after)).isNotEmpty().isEqualTo(places(writer, after));
+                }
+                assertThat(offsets(reader, key)).hasSize(3).isEqualTo(offsets(writer, key));
+                reader.append(key).expect(Expect.version(3)).event("Continued", "{}").send();
+            }
+            try (LocalCluster restored = cluster("split-undone", 1, PARTITIONS).start();
+                    RidgelineClient reader = connect(restored.addresses())) {
+                assertFails("BACKUP_MISMATCH", "ridgeline.buckets=2", command(restored, "restore", "splits"));
+                run(restored, "restore", "splits", "--backup", "1");
+                assertThat(reader.partitions()).hasSize(PARTITIONS);
+                assertMismatch(reader.read(Source.all()).after(checkpoint));
+            }
+        }
+    }
+
+    /// Appends to streams of all partitions, and of both halves of each.
+    private static void appendRounds(RidgelineClient writer, int rounds) {
+        for (int i = 0; i < rounds * 40; i++) {
+            writer.append("stream-" + i % 40).event("Counted", "{}").send();
+        }
+    }
+
+    private static Set<String> places(RidgelineClient reader, Position after) {
+        try (Stream<RecordedEvent> events = reader.read(Source.all()).after(after).linearizable().stream()) {
+            return events.map(it -> "%d:%d %s %s".formatted(it.partition(), it.sequence(), it.id(), it.version()))
+                    .collect(Collectors.toSet());
+        }
+    }
+
+    private static List<Long> offsets(RidgelineClient reader, String key) {
+        KeyOffsets offsets = reader.key(key).offsets();
+        return reader.key(key).read(Query.all()).events().stream().map(offsets::of).toList();
+    }
+
     private void awaitMarkOf(AppendResult event) {
         // A request for marks would take a sample, so this reads the file.
         Path file = original.node(2).data().resolve("time-marks/1");
@@ -439,6 +501,15 @@ class BackupIT {
                 folder.resolve(name),
                 nodes,
                 node -> node.with("ridgeline.partitions", Integer.toString(PARTITIONS)));
+    }
+
+    private LocalCluster cluster(String name, int nodes, int buckets) {
+        return LocalCluster.of(
+                folder.resolve(name),
+                nodes,
+                node ->
+                        node.with("ridgeline.partitions", Integer.toString(PARTITIONS))
+                                .with("ridgeline.buckets", Integer.toString(buckets)));
     }
 
     private LocalCluster usePostgres(LocalCluster cluster) {
