@@ -131,6 +131,16 @@ public sealed interface EngineEvent {
     /// The restore of the partition from a backup has begun, or is finished.
     record RestoreChanged(PartitionId partition, boolean finished) implements EngineEvent {}
 
+    /// The end of a partition is confirmed.
+    record Ended(PartitionId partition, List<PartitionId> children) implements EngineEvent {}
+
+    /// A partition could not end, because keys stayed locked or the disk is full. It tries again.
+    record EndPostponed(PartitionId partition) implements EngineEvent {}
+
+    /// A child owns its slots. Reported once by each process, whether or not it has a replica, and
+    /// after the same event of its parents.
+    record Begun(PartitionId partition) implements EngineEvent {}
+
     /// The log uses a newer version from now on.
     record LogVersionRaised(PartitionId partition, int version) implements EngineEvent {}
 

@@ -135,6 +135,18 @@ public final class ExecuteTransaction {
                 nextReply);
     }
 
+    /// {@return the same request for a child of its partition} Its hops are counted anew.
+    public ExecuteTransaction redirected(PartitionId child) {
+        return new ExecuteTransaction(
+                child, transaction, conditions, step, deadlineNanos, 0, List.of(), reply);
+    }
+
+    /// {@return the same request with another receiver of its result}
+    public ExecuteTransaction withReply(Consumer<AppendResult> other) {
+        return new ExecuteTransaction(
+                partition, transaction, conditions, step, deadlineNanos, hops, tried, other);
+    }
+
     private static List<NodeId> with(List<NodeId> nodes, NodeId node) {
         List<NodeId> all = new ArrayList<>(nodes);
         all.add(node);

@@ -13,6 +13,11 @@ import java.util.UUID;
 /// @param finished whether the partition serves clients
 public record Origin(
         UUID restoreId, long lastSequence, List<Ancestor> ancestors, boolean finished) {
+    /// The origin of a child whose parent was being restored at its end. It keeps clients away
+    /// until the restore of the child begins.
+    public static final Origin AWAITED =
+            new Origin(new UUID(0, 0), Long.MAX_VALUE, List.of(), false);
+
     public Origin {
         ancestors = List.copyOf(ancestors);
     }

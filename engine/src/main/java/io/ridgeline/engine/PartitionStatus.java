@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param stopReason empty unless the role is [Role#STOPPED]
 /// @param forks the last-resort recoveries, oldest first
 /// @param fenced whether the replica has stopped because the partition was recovered without it
+/// @param planned whether it is the child of a split or merge whose parents still take its writes
+/// @param end null unless the end of the partition is confirmed
 public record PartitionStatus(
         PartitionId partition,
         Role role,
@@ -40,7 +42,9 @@ public record PartitionStatus(
         List<ReplicaStatus> replicas,
         String stopReason,
         List<Fork> forks,
-        boolean fenced) {
+        boolean fenced,
+        boolean planned,
+        @Nullable PartitionEnd end) {
 
     public PartitionStatus {
         replicas = List.copyOf(replicas);

@@ -11,10 +11,12 @@ import org.jspecify.annotations.Nullable;
 /// @param epoch the epoch of the coordinator, or the highest promised one
 /// @param watermark the last confirmed position here; it never falls while the replica exists
 /// @param lastSequence the last confirmed sequence; −1 if there is none
-/// @param readable whether the replica serves reads; not while it is damaged, drained or fenced
+/// @param readable whether the replica serves reads; not while it is damaged, drained or fenced, or
+///   lacks an ancestor
 /// @param skipped the events for which readers get a placeholder
 /// @param forks the last-resort recoveries, oldest first
 /// @param origin null unless the partition was restored from a backup
+/// @param end null unless the end of the partition is at or below the watermark
 public record PartitionView(
         @Nullable NodeId coordinator,
         long epoch,
@@ -26,7 +28,13 @@ public record PartitionView(
         SkippedEvents skipped,
         List<Fork> forks,
         QuorumInUse quorum,
-        @Nullable Origin origin) {
+        @Nullable Origin origin,
+        @Nullable PartitionEnd end) {
+    /// {@return the last sequence for readers, who do not see the trims after the end}
+    public long lastVisibleSequence() {
+        return end == null ? lastSequence : end.lastSequence();
+    }
+
     /// {@return whether a restore has begun, and is not known to be finished}
     public boolean isRestoring() {
         return origin != null && !origin.finished();
@@ -50,6 +58,7 @@ public record PartitionView(
                 skipped,
                 forks,
                 quorum,
-                origin);
+                origin,
+                end);
     }
 }

@@ -26,9 +26,12 @@ public final class Protocol {
     /// The first version with [TransactionStep]s, and with locks in the log.
     public static final int LOCKS = 4;
 
+    /// The first version in which partitions can be split and merged.
+    public static final int SPLITS = 5;
+
     /// The supported versions. A release that raises the highest one keeps the one before, so that
     /// nodes can be upgraded one after the other.
-    public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 4);
+    public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 5);
 
     private Protocol() {}
 }

@@ -15,8 +15,20 @@ public sealed interface ReadIndexResult {
     ///
     /// @param watermark the last position that [io.ridgeline.spi.storage.LogReader] queries may see
     /// @param lastSequence the last sequence up to there; −1 if there is none
-    record Ready(PartitionId partition, int history, LogPosition watermark, long lastSequence)
-            implements ReadIndexResult {}
+    /// @param end set if the partition ends there, so that a linearizable read of its keys must
+    ///   continue in the children (E5). Each node takes it from its own log
+    record Ready(
+            PartitionId partition,
+            int history,
+            LogPosition watermark,
+            long lastSequence,
+            @Nullable PartitionEnd end)
+            implements ReadIndexResult {
+        /// Creates the result of a partition that has not ended.
+        public Ready(PartitionId partition, int history, LogPosition watermark, long lastSequence) {
+            this(partition, history, watermark, lastSequence, null);
+        }
+    }
 
     /// Only the coordinator can tell. It is not known, or does not answer.
     record NotCoordinator(PartitionId partition, @Nullable NodeId coordinator, long epoch)

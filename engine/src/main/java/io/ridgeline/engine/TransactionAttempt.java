@@ -2,6 +2,7 @@ package io.ridgeline.engine;
 
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
+import io.ridgeline.spi.storage.Entry;
 import java.util.UUID;
 
 /// One attempt to commit a transaction over several partition keys. The events of its deciding key
@@ -27,6 +28,11 @@ public record TransactionAttempt(
         long number) {
     /// The key of the tag that tells which events belong together.
     public static final String TAG = "$transaction";
+
+    /// {@return whether the entry with [#firstEventId] is the commit record}
+    public boolean isCommitRecord(Entry entry) {
+        return entry.transaction().firstEvent().contentHash() == contentHash;
+    }
 
     /// Writes the fields in their order.
     public void encode(ByteWriter out) {

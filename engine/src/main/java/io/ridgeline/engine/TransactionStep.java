@@ -20,6 +20,9 @@ public record TransactionStep(Kind kind, TransactionAttempt attempt) {
         DECIDE,
         /// Answers `Appended` if the commit record exists. Otherwise it aborts the attempt, and
         /// answers `Aborted`.
+        ///
+        /// A partition that has ended answers `Released` instead: a later attempt may have
+        /// committed in its child.
         ASK,
         /// Appends the prepared events, which unlocks the key. Answers `Appended`, or `Released` if
         /// there are none.

@@ -3,6 +3,7 @@ package io.ridgeline.engine.context;
 import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.Limits;
+import io.ridgeline.engine.Lineage;
 import io.ridgeline.engine.ShardSettings;
 import io.ridgeline.engine.Timings;
 import io.ridgeline.engine.message.Message;
@@ -20,6 +21,9 @@ public interface ReplicaContext {
 
     /// {@return the settings of the shard}
     ShardSettings settings();
+
+    /// {@return the splits and merges of the newest layout}
+    Lineage lineage();
 
     /// {@return this node}
     default NodeId self() {

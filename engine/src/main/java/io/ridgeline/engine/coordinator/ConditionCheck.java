@@ -11,6 +11,8 @@ import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.query.QueryCursor;
 import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.storage.Search;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +78,7 @@ final class ConditionCheck {
     }
 
     private @Nullable AppendResult check(StreamCondition condition) {
-        long last = log.storage().lastVersion(condition.stream());
+        long last = log.ancestry().lastVersion(condition.stream());
         return condition.expect().holdsFor(last)
                 ? null
                 : new AppendResult.VersionConflict(
@@ -85,47 +87,66 @@ final class ConditionCheck {
 
     private @Nullable AppendResult check(QueryCondition condition, String partitionKey) {
         PartitionPosition after = condition.after();
-        if (after != null && !isInLog(after)) {
-            return new AppendResult.PositionInvalid(context.partition());
+        Search search = condition.search(partitionKey);
+        boolean hasReachedPosition = after == null;
+        for (ReplicaLog each : log.ancestry().logsOf(partitionKey).reversed()) {
+            hasReachedPosition |= after != null && isIn(each, after);
+            if (hasReachedPosition) {
+                AppendResult result = search(each, search);
+                if (result != null) {
+                    return result;
+                }
+                search = search.after(-1);
+            }
         }
-        long lastIndex = log.lastIndex();
-        long lastSequence = log.nextSequence() - 1;
+        return hasReachedPosition ? null : new AppendResult.PositionInvalid(context.partition());
+    }
+
+    private @Nullable AppendResult search(ReplicaLog searched, Search search) {
+        long lastIndex = searched.lastIndex();
+        long lastSequence = searched.nextSequence() - 1;
         long examinedBefore = examined;
-        QueryCursor cursor = new QueryCursor(condition.search(partitionKey));
+        QueryCursor cursor = new QueryCursor(search);
         List<AppendResult> conflict = new ArrayList<>();
         while (conflict.isEmpty() && cursor.position() < lastSequence) {
             if (examined > EXAMINED_MAX) {
-                return new AppendResult.ConditionTooWide(context.partition(), cursor.position());
+                return new AppendResult.ConditionTooWide(searched.partition(), cursor.position());
             }
             if (examined > EXAMINED_FREE && debtNanos() > DEBT_NANOS_MAX) {
                 return new AppendResult.Overloaded(
                         context.partition(), "wide conditions", debtNanos());
             }
             cursor.read(
-                    log.reader(),
+                    searched.reader(),
                     lastIndex,
                     lastSequence,
                     cursor.examined() == 0 ? FIRST_PAGE_BYTES : PAGE_BYTES,
-                    (_, event) -> {
-                        conflict.add(conflictWith(event));
-                        return false;
+                    (transaction, event) -> {
+                        StreamKey stream = transaction.streams().get(event.streamPlace());
+                        // A trim reaches the ancestors later.
+                        if (searched == log
+                                || event.version() >= log.ancestry().firstVersion(stream)) {
+                            conflict.add(conflictWith(searched, event));
+                        }
+                        return conflict.isEmpty();
                     });
             examined = examinedBefore + cursor.examined();
         }
         return conflict.isEmpty() ? null : conflict.getFirst();
     }
 
-    /// {@return whether the events up to a position are those of this log} (D3)
-    private boolean isInLog(PartitionPosition position) {
-        return position.partition().equals(context.partition())
-                && position.sequence() < log.nextSequence()
+    /// {@return whether the events up to a position are those of a log} (D3) In an ancestor, it may
+    /// be that of a trim which has not arrived here.
+    private static boolean isIn(ReplicaLog log, PartitionPosition position) {
+        return position.partition().equals(log.partition())
+                && (position.sequence() < log.nextSequence() || log.confirmedEnd() != null)
                 && position.sequence()
                         <= Fork.lastSharedSequence(log.forks(), position.history(), log.history());
     }
 
-    private AppendResult conflictWith(Events event) {
+    private static AppendResult conflictWith(ReplicaLog log, Events event) {
         return new AppendResult.QueryConflict(
-                context.partition(),
+                log.partition(),
                 log.history(),
                 event.sequence(),
                 event.id(),

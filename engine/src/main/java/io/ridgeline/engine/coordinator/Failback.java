@@ -121,6 +121,14 @@ public final class Failback {
         }
     }
 
+    /// Gives the partition to a replica, if that has caught up.
+    public void handOverTo(NodeId target) {
+        Progress progress = replication.of(target);
+        if (isEpochConfirmed && progress != null && isFit(progress) && !transfer.isActive()) {
+            start(target);
+        }
+    }
+
     private void start(NodeId target) {
         transfer.start(target, false, false, null);
         transfer.onProgress(replication.of(target));

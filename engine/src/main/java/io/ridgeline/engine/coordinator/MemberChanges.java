@@ -71,7 +71,10 @@ public final class MemberChanges {
     }
 
     private boolean mayJoin(Progress progress) {
+        boolean mayLackAncestor =
+                progress.damaged && !context.lineage().parentsOf(context.partition()).isEmpty();
         return progress.storageId != null
+                && !mayLackAncestor
                 && progress.hasCaughtUp(log.watermark().index())
                 && log.memberships().latest().admits(progress.node, progress.storageId);
     }

@@ -101,12 +101,7 @@ public final class Participant {
 
     /// Tells the decision, and makes it if there is none (T7).
     private void ask(ExecuteTransaction request, TransactionAttempt attempt) {
-        Entry commitRecord =
-                find(request)
-                        .filter(entry ->
-                                entry.transaction().firstEvent().contentHash()
-                                        == attempt.contentHash())
-                        .orElse(null);
+        Entry commitRecord = find(request).filter(attempt::isCommitRecord).orElse(null);
         if (commitRecord != null) {
             answerAppended(request, commitRecord);
             return;
@@ -169,17 +164,14 @@ public final class Participant {
     /// {@return the entry with the first event id of a request}
     private Optional<Entry> find(ExecuteTransaction request) {
         Transaction part = request.transaction();
-        return log.storage()
+        return log.ancestry()
                 .find(part.partitionKey(), part.firstEvent().id())
                 .map(EventLocation::entry);
     }
 
     private void answerAppended(ExecuteTransaction request, Entry entry) {
         sequencer.answerWhenConfirmed(
-                request,
-                AppendResult.Appended.of(
-                        context.partition(), log.history(), entry.transaction(), true),
-                entry.index());
+                request, log.ancestry().duplicateOf(entry), log.ancestry().confirmedWith(entry));
     }
 
     /// Appends the locks of all other keys, and a new one for the key of a request.

@@ -43,7 +43,7 @@ public final class Restore {
         this.context = context;
         this.replication = replication;
         this.changes = changes;
-        this.ids = new IdCheck(context.partition(), log.storage());
+        this.ids = new IdCheck(log);
     }
 
     /// {@return whether the appends of clients must be refused}
@@ -70,14 +70,17 @@ public final class Restore {
     }
 
     private void begin(AdminCommand.BeginRestore command, Configuration latest) {
-        Origin origin = latest.origin();
+        Origin origin = Origin.AWAITED.equals(latest.origin()) ? null : latest.origin();
         if (origin != null && origin.restoreId().equals(command.origin().restoreId())) {
             command.reply().accept(new CommandResult.Done());
-        } else if (isActive()) {
+        } else if (origin != null && !origin.finished()) {
             refuse(
                     command,
                     "is being restored from another backup or to another point; repeat that restore, or use a new cluster");
-        } else if (origin != null || log.nextSequence() > 0 || log.history() != 0) {
+        } else if (origin != null
+                || log.nextSequence() > 0
+                || log.history() != 0
+                || latest.succession() != null) {
             refuse(
                     command,
                     "has been used; restore into a new cluster, and keep clients away from it");
@@ -98,7 +101,7 @@ public final class Restore {
             refuse(page, "is not reserved for this restore; begin it first");
             return;
         }
-        page.transactions().forEach(log.storage()::prefetch);
+        page.transactions().forEach(log.ancestry()::prefetch);
         try {
             for (Transaction transaction : page.transactions()) {
                 if (transaction.lastSequence() < log.nextSequence()) {
@@ -133,6 +136,8 @@ public final class Restore {
     private String obstacle(Transaction transaction, Origin origin) {
         if (transaction.firstSequence() != log.nextSequence()) {
             return "the next sequence is %d; repeat the restore".formatted(log.nextSequence());
+        } else if (log.succession() != null && !transaction.isTrim()) {
+            return "it was split or merged too early; restore into a new cluster";
         } else if (transaction.lastSequence() > origin.lastSequence()) {
             return "the restore ends at sequence " + origin.lastSequence();
         } else if (transaction.lengthBytes() > context.limits().transactionBytesMax()) {
@@ -143,13 +148,12 @@ public final class Restore {
             return "the log version does not allow trims; finish the upgrade, and repeat the restore";
         } else if (context.clientBytesFree() < transaction.lengthBytes() + Entry.HEADER_BYTES) {
             return "the disk is full; free some space, and repeat the restore";
-        } else if (!(ids.check(transaction, log.history()) instanceof IdCheck.Outcome.New)) {
+        } else if (!(ids.check(transaction) instanceof IdCheck.Outcome.New)) {
             return "an event id is taken; verify the backup";
         }
         for (int i = 0; i < transaction.streams().size(); i++) {
             // Versions have gaps where the original cluster has given up damaged events.
-            if (transaction.firstVersion(i)
-                    <= log.storage().lastVersion(transaction.streams().get(i))) {
+            if (transaction.firstVersion(i) < log.ancestry().nextVersion(transaction, i)) {
                 return "a version is taken; verify the backup";
             }
         }
@@ -169,7 +173,7 @@ public final class Restore {
     private void onStorageFailure(AdminCommand command, StorageException failure) {
         command.reply().accept(new CommandResult.Unknown(String.valueOf(failure.getMessage())));
         if (failure.kind() == StorageException.Kind.DAMAGED) {
-            log.repair().search();
+            log.ancestry().searchForDamage();
         } else if (failure.kind() != StorageException.Kind.FULL
                 && failure.kind() != StorageException.Kind.TOO_LARGE) {
             throw failure;

@@ -9,7 +9,6 @@ import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.IdCheck;
 import io.ridgeline.engine.log.Memberships;
 import io.ridgeline.engine.log.ReplicaLog;
-import io.ridgeline.engine.query.TrimmedEvents;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
@@ -53,7 +52,7 @@ public final class Sequencer {
         this.context = context;
         this.epoch = log.promised();
         this.limits = context.limits();
-        this.ids = new IdCheck(context.partition(), log.storage());
+        this.ids = new IdCheck(log);
         this.conditions = new ConditionCheck(log, context);
         this.locks = locks;
         this.queue = queue;
@@ -95,7 +94,7 @@ public final class Sequencer {
 
     /// {@return whether the event ids decide}
     boolean decideByIds(ExecuteTransaction request, Transaction transaction) {
-        switch (ids.check(transaction, log.history())) {
+        switch (ids.check(transaction)) {
             case IdCheck.Outcome.New _ -> {
                 return false;
             }
@@ -153,10 +152,9 @@ public final class Sequencer {
     /// stream (X1), and never falls (X2).
     private long firstVersionAfter(Trim trim) {
         StreamKey stream = trim.stream();
-        long deletable = log.storage().lastVersion(stream) - trim.keepLast();
+        long deletable = log.ancestry().lastVersion(stream) - trim.keepLast();
         long requested = Math.min(trim.lastVersion(), deletable) + 1;
-        TrimmedEvents before = TrimmedEvents.of(stream, log.reader(), log.lastIndex());
-        return Math.max(requested, before.firstVersion(stream));
+        return Math.max(requested, log.ancestry().firstVersion(stream));
     }
 
     /// Answers with a conflict, which is a linearizable read: the events that it refers to must be
@@ -205,7 +203,7 @@ public final class Sequencer {
             versions = new long[streams.size()];
         }
         for (int i = 0; i < streams.size(); i++) {
-            versions[i] = log.storage().lastVersion(streams.get(i)) + 1;
+            versions[i] = log.ancestry().nextVersion(transaction, i);
         }
         transaction.assign(log.nextSequence(), versions);
         if (transaction.isTrim()) {

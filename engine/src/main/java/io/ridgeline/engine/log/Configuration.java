@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// Only in a restored partition: 16 bytes of restore id, a zigzag sequence, varint number of
 /// ancestors, each 16 bytes of cluster id, a varint history and a zigzag sequence; a flag.
 ///
+/// From log version 5 on, a flag and, if it is set, a [Succession] follow the number of parents.
+///
 /// The log version is there twice, because the first release refuses other numbers than 1 in the
 /// first place only. If it read a newer configuration, its next one would lack what it does not
 /// know.
@@ -39,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// @param skipped all skipped events, so that the last configuration is complete (S1)
 /// @param forks all last-resort recoveries, oldest first
 /// @param origin null unless the partition was restored from a backup
+/// @param succession null unless the partition has ended
 public record Configuration(
         List<Member> members,
         Quorum quorum,
@@ -46,7 +49,8 @@ public record Configuration(
         SkippedEvents skipped,
         List<Suspension> suspensions,
         List<Fork> forks,
-        @Nullable Origin origin) {
+        @Nullable Origin origin,
+        @Nullable Succession succession) {
     private static final int SKIPPED_BYTES_MIN = 21;
     private static final int SUSPENSION_BYTES_MIN = 19;
     private static final int FORK_BYTES_MIN = 12;
@@ -64,7 +68,7 @@ public record Configuration(
 
     /// Creates the first configuration of a log.
     public Configuration(List<Member> members, Quorum quorum, int logVersion) {
-        this(members, quorum, logVersion, SkippedEvents.NONE, List.of(), List.of(), null);
+        this(members, quorum, logVersion, SkippedEvents.NONE, List.of(), List.of(), null, null);
     }
 
     /// {@return the storage id under which a node counts; null if it is no member}
@@ -125,14 +129,16 @@ public record Configuration(
         Configuration revoked = readmitting(suspension.node(), Member.NO_STORAGE);
         List<Suspension> more = new ArrayList<>(revoked.suspensions);
         more.add(suspension);
-        return new Configuration(revoked.members, quorum, logVersion, skipped, more, forks, origin);
+        return new Configuration(
+                revoked.members, quorum, logVersion, skipped, more, forks, origin, succession);
     }
 
     /// {@return the same configuration without the suspension of a node}
     public Configuration resuming(NodeId node) {
         List<Suspension> others =
                 suspensions.stream().filter(each -> !each.node().equals(node)).toList();
-        return new Configuration(members, quorum, logVersion, skipped, others, forks, origin);
+        return new Configuration(
+                members, quorum, logVersion, skipped, others, forks, origin, succession);
     }
 
     /// {@return the first configuration of a new history, which has a single member}
@@ -146,13 +152,14 @@ public record Configuration(
                 skipped,
                 List.of(),
                 more,
-                origin);
+                origin,
+                succession);
     }
 
     /// {@return the same configuration with other members}
     public Configuration withMembers(List<Member> others, Quorum otherQuorum) {
         return new Configuration(
-                others, otherQuorum, logVersion, skipped, suspensions, forks, origin);
+                others, otherQuorum, logVersion, skipped, suspensions, forks, origin, succession);
     }
 
     /// {@return the same members with another quorum}
@@ -162,19 +169,33 @@ public record Configuration(
 
     /// {@return the same members with another log version}
     public Configuration withLogVersion(int other) {
-        return new Configuration(members, quorum, other, skipped, suspensions, forks, origin);
+        return new Configuration(
+                members, quorum, other, skipped, suspensions, forks, origin, succession);
     }
 
     /// {@return the same members with the origin and the skipped events of a backup}
     public Configuration restoring(Origin other, SkippedEvents otherSkipped) {
         return new Configuration(
-                members, quorum, logVersion, otherSkipped, suspensions, forks, other);
+                members, quorum, logVersion, otherSkipped, suspensions, forks, other, succession);
     }
 
     /// {@return the same members with another skipped event}
     public Configuration skipping(SkippedEvent event) {
         return new Configuration(
-                members, quorum, logVersion, skipped.with(event), suspensions, forks, origin);
+                members,
+                quorum,
+                logVersion,
+                skipped.with(event),
+                suspensions,
+                forks,
+                origin,
+                succession);
+    }
+
+    /// {@return the same configuration as an end entry}
+    public Configuration ending(Succession by) {
+        return new Configuration(
+                members, quorum, logVersion, skipped, suspensions, forks, origin, by);
     }
 
     /// {@return the payload}
@@ -191,6 +212,12 @@ public record Configuration(
         out.varint(logVersion);
         out.varint(0);
         out.varint(0);
+        if (logVersion >= Protocol.SPLITS) {
+            out.u8(succession == null ? 0 : 1);
+            if (succession != null) {
+                succession.encode(out);
+            }
+        }
         if (logVersion >= Protocol.SKIPPED_EVENTS) {
             out.varint(skipped.all().size());
             for (SkippedEvent event : skipped.all()) {
@@ -251,8 +278,17 @@ public record Configuration(
         }
         in.small();
         in.small();
+        Succession succession =
+                logVersion >= Protocol.SPLITS && in.flag() ? Succession.decode(in) : null;
         return new Configuration(
-                members, quorum, logVersion, skipped(in), suspensions(in), forks(in), origin(in));
+                members,
+                quorum,
+                logVersion,
+                skipped(in),
+                suspensions(in),
+                forks(in),
+                origin(in),
+                succession);
     }
 
     private static SkippedEvents skipped(ByteReader in) {

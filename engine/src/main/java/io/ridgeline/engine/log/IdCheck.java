@@ -9,8 +9,8 @@ import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
+import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EventLocation;
-import io.ridgeline.spi.storage.PartitionLog;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,12 +28,12 @@ public final class IdCheck {
     private static final int LOOPS_MAX = 12;
 
     private final PartitionId partition;
-    private final PartitionLog log;
+    private final Ancestry logs;
 
-    /// @param log the log in which ids are looked up
-    public IdCheck(PartitionId partition, PartitionLog log) {
-        this.partition = partition;
-        this.log = log;
+    /// @param log the log in which ids are looked up, with its ancestors
+    public IdCheck(ReplicaLog log) {
+        this.partition = log.partition();
+        this.logs = log.ancestry();
     }
 
     /// The result of a check.
@@ -53,8 +53,8 @@ public final class IdCheck {
     private static final Outcome.New NEW = new Outcome.New();
 
     /// {@return whether a transaction is new, a repeat, or in conflict with events in the log}
-    public Outcome check(Transaction transaction, int history) {
-        if (!log.mayContainAny(transaction)) {
+    public Outcome check(Transaction transaction) {
+        if (!logs.mayContainAny(transaction)) {
             return newUnlessRepeated(transaction);
         }
         String key = transaction.partitionKey();
@@ -70,8 +70,7 @@ public final class IdCheck {
                 first = found;
                 if (missing == null && isWhole(found, transaction)) {
                     return new Outcome.Repeat(
-                            Appended.of(partition, history, found.entry().transaction(), true),
-                            found.entry().index());
+                            logs.duplicateOf(found.entry()), logs.confirmedWith(found.entry()));
                 }
             }
         }
@@ -81,7 +80,7 @@ public final class IdCheck {
         if (missing != null) {
             return conflict(missing, Reason.MIXED);
         }
-        return compare(transaction, history);
+        return compare(transaction, first.entry());
     }
 
     private Outcome newUnlessRepeated(Transaction transaction) {
@@ -90,7 +89,7 @@ public final class IdCheck {
     }
 
     private @Nullable EventLocation find(String key, UUID id) {
-        return log.find(key, id).orElse(null);
+        return logs.find(key, id).orElse(null);
     }
 
     private boolean isWhole(EventLocation location, Transaction transaction) {
@@ -103,12 +102,12 @@ public final class IdCheck {
     }
 
     /// Compares a transaction with the events that have its ids.
-    private Outcome compare(Transaction transaction, int history) {
+    private Outcome compare(Transaction transaction, Entry first) {
         String key = transaction.partitionKey();
         Map<StreamKey, StreamVersions> streams = new LinkedHashMap<>();
         Events mine = transaction.events();
         @Nullable Events theirs = null;
-        long entryIndex = 0;
+        Entry entry = first;
         long firstSequence = -1;
         long sequence = -1;
         while (mine.next()) {
@@ -116,9 +115,12 @@ public final class IdCheck {
             if (found == null) {
                 return conflict(mine.id(), Reason.MIXED);
             }
-            if (theirs == null || found.entry().index() != entryIndex) {
+            if (!found.entry().partition().equals(first.partition())) {
+                return conflict(mine.id(), Reason.OTHER_ORDER);
+            }
+            if (theirs == null || found.entry().index() != entry.index()) {
                 theirs = found.entry().transaction().events();
-                entryIndex = found.entry().index();
+                entry = found.entry();
             }
             long expected = found.entry().transaction().firstSequence() + found.place();
             if (sequence >= 0 && expected != sequence + 1) {
@@ -140,13 +142,13 @@ public final class IdCheck {
         }
         return new Outcome.Repeat(
                 new Appended(
-                        partition,
-                        history,
+                        entry.partition(),
+                        logs.historyOf(entry),
                         firstSequence,
                         sequence,
                         List.copyOf(streams.values()),
                         true),
-                entryIndex);
+                logs.confirmedWith(entry));
     }
 
     private Outcome conflict(UUID id, Reason reason) {

@@ -4,6 +4,7 @@ import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.Fork;
 import io.ridgeline.engine.Origin;
+import io.ridgeline.engine.PartitionEnd;
 import io.ridgeline.engine.Placement;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.ProtocolViolation;
@@ -12,6 +13,7 @@ import io.ridgeline.engine.ReadIndexResult;
 import io.ridgeline.engine.SkippedEvents;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.message.Header;
+import io.ridgeline.engine.query.TrimmedEvents;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -48,6 +50,7 @@ public final class ReplicaLog {
     private final PartitionLog log;
     private final Memberships memberships;
     private final Repair repair;
+    private final Ancestry ancestry = new Ancestry(this);
     private final TailSequences tail = new TailSequences();
     private final Condition condition;
 
@@ -241,7 +244,7 @@ public final class ReplicaLog {
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
             if (entry.index() > lastIndex && entry.hasEvents()) {
-                log.prefetch(entry.transaction());
+                ancestry.prefetch(entry.transaction());
             }
         }
     }
@@ -259,13 +262,16 @@ public final class ReplicaLog {
         if (!entry.hasEvents()) {
             return;
         }
+        if (succession() != null && entry.kind() != EntryKind.TRIM) {
+            throw violation("entry " + entry + " follows the end of the partition");
+        }
         try {
             checkAssigned(entry);
         } catch (StorageException e) {
             if (e.kind() != StorageException.Kind.DAMAGED) {
                 throw e;
             }
-            repair.search();
+            ancestry.searchForDamage();
         }
     }
 
@@ -277,9 +283,12 @@ public final class ReplicaLog {
                     "entry %s begins at sequence %d, next is %d"
                             .formatted(entry, transaction.firstSequence(), nextSequence));
         }
+        if (!ancestry.isComplete()) {
+            return;
+        }
         List<StreamKey> streams = transaction.streams();
         for (int i = 0; i < streams.size(); i++) {
-            long last = log.lastVersion(streams.get(i));
+            long last = ancestry.nextVersion(transaction, i) - 1;
             if (transaction.firstVersion(i) != last + 1) {
                 throw violation(
                         "entry %s begins stream %s at version %d, last is %d"
@@ -287,12 +296,12 @@ public final class ReplicaLog {
                                         entry, streams.get(i), transaction.firstVersion(i), last));
             }
         }
-        if (!log.mayContainAny(transaction)) {
+        if (!ancestry.mayContainAny(transaction)) {
             return;
         }
         Events events = transaction.events();
         while (events.next()) {
-            if (log.find(transaction.partitionKey(), events.id()).isPresent()) {
+            if (ancestry.find(transaction.partitionKey(), events.id()).isPresent()) {
                 throw violation("entry " + entry + " repeats event " + events.id());
             }
         }
@@ -328,11 +337,80 @@ public final class ReplicaLog {
         return low;
     }
 
+    /// {@return the lowest version of a stream that the trims up to an index have kept}
+    public long firstVersion(StreamKey stream, long lastIndexMax) {
+        return TrimmedEvents.of(stream, reader(), lastIndexMax).firstVersion(stream);
+    }
+
+    // ---- parents and children ----
+
+    /// {@return the lookups in this log and its ancestors}
+    public Ancestry ancestry() {
+        return ancestry;
+    }
+
+    /// {@return the content of the end entry, confirmed or not; null if the log has none}
+    public @Nullable Succession succession() {
+        return memberships.isEmpty() ? null : memberships.latest().succession();
+    }
+
+    /// {@return the end of the partition; null unless it is at or below the watermark}
+    public @Nullable PartitionEnd confirmedEnd() {
+        Succession succession = succession();
+        return succession != null && succession.end().position().index() <= watermark.index()
+                ? succession.end()
+                : null;
+    }
+
+    /// {@return whether this is the empty log of a child}
+    public boolean isEmptyChild() {
+        return lastIndex == 0 && !context.lineage().parentsOf(partition).isEmpty();
+    }
+
+    /// Makes the storage id of a new log durable, which [#isEpochDurable] then shows.
+    public void saveStorageId() {
+        saveHardState(hard);
+    }
+
+    /// Writes the first entry of a child, if it names this replica (E6).
+    ///
+    /// Epochs and histories continue those of the parents. So no attempt of a transaction that
+    /// names an epoch of a parent can commit here (T5).
+    ///
+    /// @param parents the confirmed end entries of all parents, in the order of the lineage
+    /// @return whether it was written
+    public boolean bootstrap(List<Succession> parents) {
+        Configuration first = parents.getFirst().children().get(partition);
+        int history = parents.stream().mapToInt(Succession::history).max().orElseThrow();
+        if (first == null || !first.names(self, storageId) || history < history()) {
+            return false;
+        }
+        long epoch =
+                parents.stream()
+                        .mapToLong(parent -> parent.end().position().epoch())
+                        .max()
+                        .orElseThrow();
+        joinHistory(history);
+        promised = Math.max(promised, epoch);
+        append(
+                Entry.of(
+                        partition,
+                        new LogPosition(1, epoch),
+                        EntryKind.CONFIGURATION,
+                        first.encode()));
+        return true;
+    }
+
     // ---- damage ----
 
     /// {@return the repair of damaged entries}
     public Repair repair() {
         return repair;
+    }
+
+    /// {@return whether this log and its ancestors can be read, so that the replica may coordinate}
+    public boolean isIntact() {
+        return repair.isWhole() && ancestry.isComplete();
     }
 
     /// Puts a damaged entry back.
@@ -506,7 +584,7 @@ public final class ReplicaLog {
 
     /// {@return whether all confirmed entries can be read, as far as is known}
     public boolean isReadable() {
-        return !isSequenceUnsure && !isConfigurationDamaged && repair.isWhole();
+        return !isSequenceUnsure && !isConfigurationDamaged && isIntact();
     }
 
     /// {@return whether readers may use this replica}
@@ -789,7 +867,8 @@ public final class ReplicaLog {
 
     /// {@return the position up to which a read may be served}
     public ReadIndexResult.Ready readIndex() {
-        return new ReadIndexResult.Ready(partition, hard.history(), watermark, confirmedSequence);
+        return new ReadIndexResult.Ready(
+                partition, hard.history(), watermark, confirmedSequence, confirmedEnd());
     }
 
     // ---- state ----
@@ -815,6 +894,11 @@ public final class ReplicaLog {
     public ProtocolViolation violation(String found) {
         return new ProtocolViolation(
                 "partition " + partition + ", epoch " + promised + ", node " + self + ": " + found);
+    }
+
+    /// {@return the partition}
+    public PartitionId partition() {
+        return partition;
     }
 
     /// {@return the log in storage}

@@ -8,7 +8,7 @@ public sealed interface ToCoordinator extends PartitionMessage {
     /// The replica's disk holds the coordinator's log up to `durableIndex`.
     ///
     /// @param endIndex the last index of the replica's log, whether it matches or not
-    /// @param damaged whether some of its entries wait for repair
+    /// @param damaged whether some of its entries wait for repair, or its node lacks an ancestor
     record ReplicateWriteAck(Header header, long durableIndex, long endIndex, boolean damaged)
             implements ToCoordinator {
         /// Creates the acknowledgement of an undamaged replica.

@@ -29,6 +29,11 @@ public final class QueryCursor {
         return position;
     }
 
+    /// {@return the same search from the beginning of a child}
+    public QueryCursor fromStart() {
+        return new QueryCursor(search.after(-1));
+    }
+
     /// {@return the key that is searched}
     public String partitionKey() {
         return search.partitionKey();

@@ -5,6 +5,7 @@ import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogReader;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,16 @@ public final class TrimmedEvents {
         return reader.mayHaveTrims()
                 ? new TrimmedEvents(reader.firstVersions(Set.of(stream), lastIndex))
                 : NONE;
+    }
+
+    /// {@return the events that these or other trims have deleted}
+    public TrimmedEvents plus(TrimmedEvents other) {
+        if (other.firstVersions.isEmpty()) {
+            return this;
+        }
+        Map<StreamKey, Long> highest = new HashMap<>(firstVersions);
+        other.firstVersions.forEach((stream, version) -> highest.merge(stream, version, Math::max));
+        return new TrimmedEvents(highest);
     }
 
     /// {@return the lowest version of a stream that has not been trimmed}

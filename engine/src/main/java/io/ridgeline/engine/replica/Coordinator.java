@@ -15,6 +15,7 @@ import io.ridgeline.engine.Role;
 import io.ridgeline.engine.TransactionStep;
 import io.ridgeline.engine.coordinator.ConfigurationChanges;
 import io.ridgeline.engine.coordinator.DeferredReplies;
+import io.ridgeline.engine.coordinator.Ending;
 import io.ridgeline.engine.coordinator.Failback;
 import io.ridgeline.engine.coordinator.KeyLocks;
 import io.ridgeline.engine.coordinator.LogVersionUpgrade;
@@ -47,6 +48,7 @@ import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.Collection;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The replica that orders the writes of its partition (Raft: the leader).
@@ -79,6 +81,7 @@ final class Coordinator extends RoleState {
     private final Restore restore;
     private final Transfer transfer;
     private final Failback failback;
+    final Ending ending;
 
     /// The index of the first entry of this epoch.
     private long epochStart;
@@ -139,6 +142,7 @@ final class Coordinator extends RoleState {
                         replica.quorumContact,
                         configurationChanges,
                         adaptation);
+        this.ending = new Ending(log, host, replica.detector, configurationChanges, locks);
         this.suspensions = new Suspensions(log, host, replication, configurationChanges, failback);
     }
 
@@ -199,6 +203,9 @@ final class Coordinator extends RoleState {
                             "it is being restored; wait for 'ridgeline restore', or repeat it"));
             return;
         }
+        if (refuseByLineage(request)) {
+            return;
+        }
         try {
             locks.load();
             TransactionStep step = request.step();
@@ -214,12 +221,55 @@ final class Coordinator extends RoleState {
         }
     }
 
+    /// {@return whether a split or merge is in the way of a write, so that it was refused}
+    private boolean refuseByLineage(ExecuteTransaction request) {
+        if (log.succession() != null
+                && !AncestorTrim.isFor(host.partition(), request.transaction())) {
+            // This node has not got the layout with the children yet (E4).
+            request.answer(
+                    new AppendResult.NotCoordinator(
+                            host.partition(), null, epoch, request.tried()));
+        } else if (!log.ancestry().isComplete()) {
+            failback.handOver();
+            request.answer(
+                    new AppendResult.Stopped(
+                            host.partition(), "an ancestor is being copied or repaired"));
+        } else if (ending.isDraining() && takesFirstLock(request.step())) {
+            request.answer(
+                    new AppendResult.Locked(
+                            host.partition(), request.transaction().partitionKey()));
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    /// An attempt that holds a lock in a draining partition may take more, or it could not finish.
+    private boolean takesFirstLock(@Nullable TransactionStep step) {
+        return step != null
+                && step.kind() == TransactionStep.Kind.PREPARE
+                && host.lineage().childrenOf(host.partition()).stream()
+                        .flatMap(child -> host.lineage().parentsOf(child).stream())
+                        .flatMap(parent -> Stream.ofNullable(host.replicaOf(parent)))
+                        .flatMap(parent -> parent.locks().stream())
+                        .noneMatch(lock -> lock.attempt().equals(step.attempt()));
+    }
+
+    /// {@return whether nothing but [Ending] itself keeps the partition from ending}
+    boolean mayEnd() {
+        return available && !transfer.isActive() && !host.isShuttingDown() && loadLocks();
+    }
+
+    void handOverTo(NodeId node) {
+        failback.handOverTo(node);
+    }
+
     /// The log cannot be read where a decision depends on it.
     private void onUnreadable(StorageException failure) {
         if (failure.kind() != StorageException.Kind.DAMAGED) {
             throw failure;
         }
-        log.repair().search();
+        log.ancestry().searchForDamage();
         failback.handOver();
     }
 

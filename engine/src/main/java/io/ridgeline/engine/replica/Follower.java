@@ -350,7 +350,7 @@ final class Follower extends RoleState {
     }
 
     private void onConsent(boolean placed) {
-        if (log.isVoter() && log.repair().isWhole() && !host.isShuttingDown()) {
+        if (log.isVoter() && log.isIntact() && !host.isShuttingDown()) {
             Candidate.start(replica, placed ? Reason.PLACED : Reason.PREFERRED, 0);
         }
     }
@@ -404,7 +404,7 @@ final class Follower extends RoleState {
     /// Acknowledges the entries that are durable and matched.
     @Override
     void endTurn() {
-        boolean damaged = !log.repair().isWhole();
+        boolean damaged = !log.isIntact();
         if (damaged != reportedDamage && matched > 0 && matchedEpoch == log.promised()) {
             Incarnation coordinator = replica.leadership.coordinatorOf(matchedEpoch);
             ackTo = coordinator == null ? ackTo : coordinator.node();
@@ -472,7 +472,7 @@ final class Follower extends RoleState {
             command.reply().accept(new CommandResult.Done());
         } else if (!forcedHere) {
             super.onCommand(command);
-        } else if (!log.isVoter() || !log.repair().isWhole()) {
+        } else if (!log.isVoter() || !log.isIntact()) {
             command.reply()
                     .accept(new CommandResult.Refused("the replica here may not coordinate"));
         } else {

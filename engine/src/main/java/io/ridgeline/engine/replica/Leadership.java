@@ -174,7 +174,7 @@ final class Leadership {
                 nonce,
                 gone,
                 log.isVoter() || log.mayBeFoundingMember(),
-                log.repair().isWhole(),
+                log.isIntact(),
                 log.last(),
                 log.watermark());
     }

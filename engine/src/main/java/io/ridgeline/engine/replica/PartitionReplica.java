@@ -119,6 +119,9 @@ public final class PartitionReplica {
             // An empty log with a promise would claim to be a founding member.
             log.format();
         }
+        if (log.isEmptyChild()) {
+            log.saveStorageId();
+        }
         String unknownVersion = log.unknownVersion();
         become(unknownVersion.isEmpty() ? new Follower(this) : new Stopped(this, unknownVersion));
     }
@@ -168,7 +171,7 @@ public final class PartitionReplica {
         switch (message) {
             case PollRequest request -> {
                 yieldTo(request.epoch());
-                if (!isStopped()) {
+                if (answersPolls()) {
                     // Changes nothing here (H6).
                     boolean claimsToLead = role.phase() != Phase.NONE;
                     host.send(
@@ -198,6 +201,11 @@ public final class PartitionReplica {
                 role.onTakeoverRefusal(sender, refusal);
             }
         }
+    }
+
+    /// An end entry may name the storage id in the answer of a child, so it must be durable (E2).
+    boolean answersPolls() {
+        return !isStopped() && (log.isEpochDurable() || !log.isEmptyChild());
     }
 
     private void onSyncMessage(Incarnation sender, Sync message) {
@@ -438,6 +446,13 @@ public final class PartitionReplica {
         host.publish();
     }
 
+    /// The replica was bootstrapped, or its ancestry has become complete or incomplete.
+    void onAncestryChanged() {
+        role.onContactChanged();
+        host.digestChanged();
+        host.publish();
+    }
+
     // ---- requests ----
 
     /// Appends events, or forwards the request to the coordinator.
@@ -449,7 +464,7 @@ public final class PartitionReplica {
     /// up.
     public void prefetch(ExecuteTransaction request) {
         if (host.self().equals(coordinator())) {
-            log.storage().prefetch(request.transaction());
+            log.ancestry().prefetch(request.transaction());
             for (AppendCondition condition : request.conditions()) {
                 if (condition instanceof QueryCondition query) {
                     log.storage().prefetch(query.search(request.transaction().partitionKey()));
@@ -715,7 +730,7 @@ public final class PartitionReplica {
         return Math.max(log.history(), heardHistory);
     }
 
-    private boolean isStopped() {
+    boolean isStopped() {
         return role.role() == Role.STOPPED;
     }
 
@@ -781,7 +796,8 @@ public final class PartitionReplica {
                 log.skipped(),
                 log.forks(),
                 log.quorumInUse(),
-                log.origin());
+                log.origin(),
+                log.confirmedEnd());
     }
 
     /// {@return the state of this replica for operators}
@@ -822,7 +838,9 @@ public final class PartitionReplica {
                 List.copyOf(replicas.values()),
                 role.stopReason(),
                 log.forks(),
-                isFenced());
+                isFenced(),
+                log.isEmptyChild() && !host.hasBegun(host.partition()),
+                log.confirmedEnd());
     }
 
     private ReplicaStatus status(NodeId node, boolean member, UUID storageId) {

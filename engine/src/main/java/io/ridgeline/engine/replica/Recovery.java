@@ -80,7 +80,10 @@ final class Recovery {
             return "this replica has stopped (%s); restart the node, or choose another replica"
                     .formatted(stopped.stopReason());
         } else if (log.memberships().isEmpty() || !log.isReadable()) {
-            return "this replica is empty or damaged; choose another one";
+            return "this replica is empty or damaged, or lacks an ancestor; choose another one";
+        } else if (log.succession() == null
+                && host.lineage().childrenOf(host.partition()).stream().anyMatch(host::hasBegun)) {
+            return "the partition has ended, and this replica lacks its end; choose another one, or restore a backup";
         } else if (replica.leadership.isLed()) {
             return "another node coordinates the partition, so it needs no recovery; see the status";
         }

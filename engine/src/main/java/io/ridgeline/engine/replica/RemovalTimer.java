@@ -1,6 +1,5 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.ToCoordinator.RemovalRequest;
 import io.ridgeline.spi.NodeId;
@@ -12,11 +11,11 @@ import io.ridgeline.spi.transport.Lane;
 /// The replica cannot decide this alone: a configuration that it has not heard of may name it.
 final class RemovalTimer {
     private final ReplicaLog log;
-    private final ReplicaContext context;
+    private final ReplicaHost context;
 
     private long requestAt = Long.MAX_VALUE;
 
-    RemovalTimer(ReplicaLog log, ReplicaContext context) {
+    RemovalTimer(ReplicaLog log, ReplicaHost context) {
         this.log = log;
         this.context = context;
     }
@@ -37,11 +36,19 @@ final class RemovalTimer {
         }
         if (nowNanos >= requestAt) {
             requestAt = nowNanos + context.timings().detectorNanos();
-            // One of them coordinates once the partition has moved.
-            for (NodeId node : log.placement().nodes()) {
-                context.send(node, Lane.CONTROL, new RemovalRequest(log.header()));
+            if (!hasChildHere()) {
+                // One of them coordinates once the partition has moved.
+                for (NodeId node : log.placement().nodes()) {
+                    context.send(node, Lane.CONTROL, new RemovalRequest(log.header()));
+                }
             }
         }
         context.wakeBy(requestAt);
+    }
+
+    /// The replica of a child needs this one until it is removed itself (E8).
+    private boolean hasChildHere() {
+        return context.lineage().childrenOf(context.partition()).stream()
+                .anyMatch(child -> context.replicaOf(child) != null);
     }
 }

@@ -7,6 +7,8 @@ import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.PartitionId;
+import org.jspecify.annotations.Nullable;
 
 /// The services of the shard that only a replica and its roles use, not their parts.
 public interface ReplicaHost extends ReplicaContext {
@@ -14,6 +16,12 @@ public interface ReplicaHost extends ReplicaContext {
     /// Stops this replica, and deletes its log at the end of the turn. If the partition should be
     /// on this node, an empty replica takes its place.
     void remove();
+
+    /// {@return the replica of another partition in this shard; null if there is none}
+    @Nullable PartitionReplica replicaOf(PartitionId partition);
+
+    /// {@return whether a child is known to own its slots}
+    boolean hasBegun(PartitionId child);
 
     /// {@return the throttle for all replicas of the shard that copy a log}
     CopyThrottle copyThrottle();

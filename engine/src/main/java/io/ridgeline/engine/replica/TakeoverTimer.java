@@ -79,7 +79,7 @@ final class TakeoverTimer {
 
     private boolean mayTakeOver() {
         boolean candidate = log.isVoter() || log.mayBegin();
-        return candidate && !context.isShuttingDown() && (log.repair().isWhole() || log.isSole());
+        return candidate && !context.isShuttingDown() && (log.isIntact() || log.isSole());
     }
 
     private void schedule() {

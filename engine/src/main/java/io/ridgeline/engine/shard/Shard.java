@@ -7,6 +7,7 @@ import io.ridgeline.engine.CommandResult;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.ExecuteTransaction;
 import io.ridgeline.engine.KeyLock;
+import io.ridgeline.engine.Lineage;
 import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.Placement;
@@ -23,9 +24,12 @@ import io.ridgeline.engine.message.NodeMessage;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.PartitionMessage;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
+import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.peer.PeerListener;
 import io.ridgeline.engine.peer.PeerSet;
+import io.ridgeline.engine.replica.ChildRouter;
 import io.ridgeline.engine.replica.CopyThrottle;
+import io.ridgeline.engine.replica.Family;
 import io.ridgeline.engine.replica.PartitionReplica;
 import io.ridgeline.engine.replica.ReplicaHost;
 import io.ridgeline.spi.Incarnation;
@@ -89,6 +93,8 @@ public final class Shard {
 
     private final PeerSet peers;
     private final Forwarding forwarding;
+    private final Family family;
+    private final ChildRouter childRouter;
     private final ByteBudget recentBytes;
     private final ByteBudget bufferedBytes;
     private final TimerQueue timers = new TimerQueue();
@@ -151,6 +157,9 @@ public final class Shard {
                         random.nextLong() >>> 2,
                         () -> now,
                         new LocalExecutor());
+        Family.Host familyHost = new FamilyHost();
+        this.family = new Family(familyHost, ports);
+        this.childRouter = new ChildRouter(family, familyHost, settings, () -> now);
         List.copyOf(bucket.partitions()).forEach(this::open);
     }
 
@@ -163,6 +172,7 @@ public final class Shard {
         HostedReplica hosted = new HostedReplica(partition, placement, bucket.open(partition));
         replicas.put(partition, hosted);
         opened.add(hosted.replica);
+        family.link();
         if (nodes != null && layoutVersion > 0) {
             hosted.call(replica -> replica.onPlaced(nodes));
         }
@@ -204,6 +214,7 @@ public final class Shard {
         peers.start(nodes);
         isStarted = true;
         forEachReplica(PartitionReplica::start);
+        family.link();
         updateLogs();
     }
 
@@ -214,13 +225,19 @@ public final class Shard {
     ///
     /// @param version an older layout than the last one is ignored
     /// @param nodes the nodes that should hold each partition of the bucket
-    public void onLayout(long version, SortedMap<PartitionId, List<NodeId>> nodes, long nowNanos) {
+    /// @param lineage contains all earlier ones. Parents end, so that their children can begin
+    public void onLayout(
+            long version,
+            SortedMap<PartitionId, List<NodeId>> nodes,
+            Lineage lineage,
+            long nowNanos) {
         now = nowNanos;
         if (version <= layoutVersion || failed) {
             return;
         }
         placements = new TreeMap<>(nodes);
         layoutVersion = version;
+        family.onLayout(lineage);
         placements.forEach((partition, placed) -> {
             @Nullable HostedReplica hosted = replicas.get(partition);
             if (hosted != null) {
@@ -277,6 +294,9 @@ public final class Shard {
     private void dispatch(Incarnation sender, Message message) {
         switch (message) {
             case PartitionMessage between -> {
+                if (between instanceof PollAnswer answer) {
+                    family.onPollAnswer(sender.node(), answer);
+                }
                 PartitionId partition = between.header().partition();
                 HostedReplica hosted = replicas.get(partition);
                 if (hosted == null) {
@@ -333,6 +353,36 @@ public final class Shard {
         }
     }
 
+    private final class FamilyHost implements Family.Host {
+        @Override
+        public @Nullable PartitionReplica replicaOf(PartitionId partition) {
+            return find(partition);
+        }
+
+        @Override
+        public List<NodeId> nodesOf(PartitionId partition) {
+            return placements.getOrDefault(partition, List.of());
+        }
+
+        @Override
+        public void call(PartitionId partition, Consumer<PartitionReplica> input) {
+            HostedReplica hosted = replicas.get(partition);
+            if (hosted != null) {
+                hosted.call(input);
+            }
+        }
+
+        @Override
+        public void execute(ExecuteTransaction request) {
+            executeInPartition(request);
+        }
+    }
+
+    private @Nullable PartitionReplica find(PartitionId partition) {
+        HostedReplica hosted = replicas.get(partition);
+        return hosted == null ? null : hosted.replica;
+    }
+
     private final class ContactListener implements PeerListener {
         @Override
         public void onNewIncarnation(NodeId node) {
@@ -342,6 +392,7 @@ public final class Shard {
 
         @Override
         public void onDigest(Incarnation sender, DigestEntry entry, boolean knowsUs) {
+            family.onDigest(entry);
             HostedReplica hosted = replicas.get(entry.partition());
             if (hosted == null) {
                 forwarding.onDigest(sender.node(), entry);
@@ -371,6 +422,14 @@ public final class Shard {
     /// Appends events, or forwards the request to the coordinator.
     public void onExecute(ExecuteTransaction request, long nowNanos) {
         now = nowNanos;
+        if (family.lineage().contains(request.partition())) {
+            childRouter.execute(request);
+        } else {
+            executeInPartition(request);
+        }
+    }
+
+    private void executeInPartition(ExecuteTransaction request) {
         HostedReplica hosted = lastUsed;
         if (hosted == null || !hosted.partition.equals(request.partition())) {
             hosted = replicas.get(request.partition());
@@ -469,7 +528,8 @@ public final class Shard {
             return now;
         }
         return Math.min(
-                Math.min(peers.nextHeartbeatNanos(), timers.next()), forwarding.earliestDeadline());
+                Math.min(peers.nextHeartbeatNanos(), timers.next()),
+                Math.min(forwarding.earliestDeadline(), childRouter.dueNanos()));
     }
 
     /// Sends the messages that were gathered.
@@ -478,6 +538,8 @@ public final class Shard {
         if (hasPendingLogs) {
             updateLogs();
         }
+        family.endTurn();
+        childRouter.endTurn();
         servePages();
         List<HostedReplica> turn = touched;
         touched = new ArrayList<>();
@@ -498,6 +560,7 @@ public final class Shard {
         hosted.isRemoved = true;
         replicas.remove(hosted.partition);
         opened.remove(hosted.replica);
+        family.link();
         pageRequests.removeIf(page -> page.replica() == hosted);
         if (lastUsed == hosted) {
             lastUsed = null;
@@ -560,6 +623,7 @@ public final class Shard {
     /// {@return whether nothing is left to be answered or handed over}
     public boolean isDrained() {
         return forwarding.isEmpty()
+                && childRouter.isEmpty()
                 && replicas.values().stream().allMatch(hosted -> hosted.replica.isDrained());
     }
 
@@ -575,6 +639,12 @@ public final class Shard {
         String reason = String.valueOf(failure.getMessage());
         ports.record(new EngineEvent.StorageFailed(reason));
         haltAll("storage failed: " + reason, Cause.STORAGE_FAILED);
+    }
+
+    /// Stops all partitions until the process is restarted.
+    public void halt(String reason, long nowNanos) {
+        now = nowNanos;
+        haltAll(reason, Cause.PARTITION_STOPPED);
     }
 
     private void haltAll(String reason, Cause cause) {
@@ -708,6 +778,21 @@ public final class Shard {
         }
 
         @Override
+        public Lineage lineage() {
+            return family.lineage();
+        }
+
+        @Override
+        public @Nullable PartitionReplica replicaOf(PartitionId other) {
+            return find(other);
+        }
+
+        @Override
+        public boolean hasBegun(PartitionId child) {
+            return family.hasBegun(child);
+        }
+
+        @Override
         public CopyThrottle copyThrottle() {
             return copyThrottle;
         }
@@ -720,6 +805,7 @@ public final class Shard {
         @Override
         public void publish() {
             isPublishDue = true;
+            family.onChanged(partition);
             touch();
         }
 

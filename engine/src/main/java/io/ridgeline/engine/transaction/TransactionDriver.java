@@ -77,7 +77,8 @@ public final class TransactionDriver {
                 decision -> {
                     if (decision instanceof AppendResult.Appended) {
                         signal(Kind.COMMIT, attempt, lock.key(), _ -> {});
-                    } else if (decision instanceof AppendResult.Aborted) {
+                    } else if (decision instanceof AppendResult.Aborted
+                            || decision instanceof AppendResult.Released) {
                         signal(Kind.ABORT, attempt, lock.key(), _ -> {});
                     }
                 });
@@ -143,7 +144,7 @@ public final class TransactionDriver {
     private final class Run {
         private final MultiKeyTransaction transaction;
         private final Part deciding;
-        private final PartitionId decidingPartition;
+        private PartitionId decidingPartition;
         private final long deadlineNanos;
         private final Consumer<TransactionResult> reply;
         private final Map<String, AppendResult.Appended> results = new TreeMap<>();
@@ -268,6 +269,8 @@ public final class TransactionDriver {
         }
 
         private void onAborted(TransactionAttempt attempt, AppendResult.Aborted aborted) {
+            // It may have been split or merged since.
+            decidingPartition = aborted.partition();
             epochs.put(decidingPartition, aborted);
             isDeciding = false;
             abort(attempt);
@@ -361,7 +364,9 @@ public final class TransactionDriver {
                     needsEvents && !isCommitted ? part.conditions() : List.of(),
                     Math.min(leftNanos, STEP_TIMEOUT_NANOS),
                     result -> {
-                        if (!isTransient(result)) {
+                        boolean isFromEndedPartition =
+                                step.kind() == Kind.ASK && result instanceof AppendResult.Released;
+                        if (!isTransient(result) && !isFromEndedPartition) {
                             next.accept(result);
                             return;
                         }
@@ -369,7 +374,9 @@ public final class TransactionDriver {
                             epochs.remove(result.partition());
                         }
                         if (deadlineNanos - host.nowNanos() <= pauseNanos) {
-                            fail(step.attempt(), result);
+                            fail(
+                                    step.attempt(),
+                                    isFromEndedPartition ? timedOut(result.partition()) : result);
                         } else {
                             host.schedule(
                                     pauseNanos,

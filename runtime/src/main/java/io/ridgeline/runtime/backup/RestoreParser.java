@@ -12,6 +12,7 @@ import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.codec.MalformedDataException;
+import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
@@ -90,8 +91,8 @@ public final class RestoreParser {
             }
             // The placeholders of lost events have keys that were never routed.
             require(
-                    partitions.ofKey(transaction.partitionKey()).id().value()
-                                    == request.getPartition()
+                    partitions.allOfSlot(Slots.slotOf(transaction.partitionKey())).stream()
+                                    .anyMatch(owner -> owner.id().value() == request.getPartition())
                             || transaction.types().contains(Condition.GIVEN_UP_TYPE),
                     "payloads",
                     "a key belongs to another partition; set ridgeline.partitions as in the original cluster");

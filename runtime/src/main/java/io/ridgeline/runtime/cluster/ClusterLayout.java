@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.cluster;
 
+import io.ridgeline.engine.Lineage;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.ByteReader;
@@ -9,6 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -21,21 +24,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Encoding, version 1: u8 version; varint history, version and replicas; varint number of nodes,
 /// each a string name and a string zone; the names of the removed nodes; varint number of
-/// partitions, for each u32 partition, varint number of nodes, and each as varint index.
+/// partitions, for each u32 partition, varint number of nodes, and each as varint index. In version
+/// 2, which is used from the first split or merge on, the [Lineage] follows.
 ///
 /// @param history the history of the system partition in which the layout was written
 /// @param version 0 for the placement of the founding, which is never stored
 /// @param replicas the number of replicas of each partition of clients
 /// @param zones the nodes that may hold partitions, each with its zone, which may be empty
 /// @param removed the nodes that were removed or replaced
-/// @param placements the nodes of each partition, the preferred coordinator first
+/// @param placements the nodes of each partition, the preferred coordinator first. Those of a
+///   parent follow from its children (E8)
+/// @param lineage the splits and merges
 public record ClusterLayout(
         int history,
         long version,
         int replicas,
         SortedMap<NodeId, String> zones,
         SortedSet<NodeId> removed,
-        SortedMap<PartitionId, List<NodeId>> placements) {
+        SortedMap<PartitionId, List<NodeId>> placements,
+        Lineage lineage) {
     /// The partition that stores the layouts. It belongs to bucket 0.
     public static final PartitionId SYSTEM = new PartitionId(Integer.MIN_VALUE);
 
@@ -44,11 +51,12 @@ public record ClusterLayout(
 
     private static final int SYSTEM_REPLICAS = 5;
     private static final int ENCODING = 1;
+    private static final int ENCODING_WITH_LINEAGE = 2;
 
     public ClusterLayout {
         zones = Collections.unmodifiableSortedMap(new TreeMap<>(zones));
         removed = Collections.unmodifiableSortedSet(new TreeSet<>(removed));
-        SortedMap<PartitionId, List<NodeId>> copy = new TreeMap<>(placements);
+        SortedMap<PartitionId, List<NodeId>> copy = lineage.placeParents(placements);
         copy.replaceAll((_, nodes) -> List.copyOf(nodes));
         placements = Collections.unmodifiableSortedMap(copy);
     }
@@ -63,7 +71,8 @@ public record ClusterLayout(
         int count = systemReplicas(facts.replicas(), zones.size());
         FoundingFacts system = new FoundingFacts(facts.cluster(), 1, 1, count, facts.members());
         placements.put(SYSTEM, ReplicaPlacement.of(system).getFirst());
-        return new ClusterLayout(0, 0, facts.replicas(), zones, new TreeSet<>(), placements);
+        return new ClusterLayout(
+                0, 0, facts.replicas(), zones, new TreeSet<>(), placements, Lineage.NONE);
     }
 
     /// {@return the number of replicas of the system partition} It is small, and needed to repair
@@ -93,7 +102,29 @@ public record ClusterLayout(
 
     /// {@return this layout with other placements}
     public ClusterLayout withPlacements(SortedMap<PartitionId, List<NodeId>> other) {
-        return new ClusterLayout(history, version, replicas, zones, removed, other);
+        return new ClusterLayout(history, version, replicas, zones, removed, other, lineage);
+    }
+
+    /// {@return this layout with further children}
+    ///
+    /// @param children the nodes of each new child
+    public ClusterLayout withChildren(Lineage longer, Map<PartitionId, List<NodeId>> children) {
+        SortedMap<PartitionId, List<NodeId>> more = new TreeMap<>(placements);
+        more.putAll(children);
+        return new ClusterLayout(history, version, replicas, zones, removed, more, longer);
+    }
+
+    /// {@return whether a partition has children, planned or not}
+    public boolean isParent(PartitionId partition) {
+        return !lineage.childrenOf(partition).isEmpty();
+    }
+
+    /// {@return the bucket of a partition} Children stay in the bucket of their parents.
+    public int bucketOf(PartitionId partition, ClusterRecord record) {
+        return partition.isSystem()
+                ? 0
+                : Objects.requireNonNull(record.placements().get(lineage.rootOf(partition)))
+                        .bucket();
     }
 
     /// {@return this layout with the next version}
@@ -106,13 +137,14 @@ public record ClusterLayout(
                 replicas,
                 zones,
                 removed,
-                placements);
+                placements,
+                lineage);
     }
 
     /// {@return the layout as bytes}
     public ByteBuffer encode() {
         ByteWriter out = new ByteWriter(256 + 8 * placements.size());
-        out.u8(ENCODING);
+        out.u8(lineage.isEmpty() ? ENCODING : ENCODING_WITH_LINEAGE);
         out.varint(history);
         out.varint(version);
         out.varint(replicas);
@@ -129,6 +161,9 @@ public record ClusterLayout(
             out.varint(nodes.size());
             nodes.forEach(node -> out.varint(all.indexOf(node)));
         });
+        if (!lineage.isEmpty()) {
+            lineage.encode(out);
+        }
         return out.finish();
     }
 
@@ -138,9 +173,9 @@ public record ClusterLayout(
     public static ClusterLayout decode(ByteBuffer bytes) {
         ByteReader in = new ByteReader(bytes.slice());
         int encoding = in.u8();
-        if (encoding != ENCODING) {
+        if (encoding != ENCODING && encoding != ENCODING_WITH_LINEAGE) {
             throw new MalformedDataException(
-                    "the layout has encoding " + encoding + ", expected " + ENCODING);
+                    "the layout has encoding " + encoding + ", expected 1 or 2");
         }
         int history = in.small();
         long version = in.size();
@@ -164,6 +199,10 @@ public record ClusterLayout(
             }
             placements.put(partition, nodes);
         }
-        return new ClusterLayout(history, version, replicas, zones, removed, placements);
+        Lineage lineage = encoding == ENCODING ? Lineage.NONE : Lineage.decode(in);
+        if (!placements.keySet().containsAll(lineage.partitions())) {
+            throw new MalformedDataException("the partitions " + lineage + " are not all placed");
+        }
+        return new ClusterLayout(history, version, replicas, zones, removed, placements, lineage);
     }
 }

@@ -24,7 +24,8 @@ import java.util.function.Predicate;
 /// Places replicas and coordinators: over as many zones as possible first, then in equal numbers,
 /// with few moves. Pure functions from one layout to the next.
 ///
-/// The system partition has almost no data or load, so it is not counted.
+/// The system partition has almost no data or load, so it is not counted. Parents follow their
+/// children.
 final class Balancer {
     private final ClusterLayout before;
     private final List<PartitionId> partitions;
@@ -40,13 +41,15 @@ final class Balancer {
 
     private Balancer(ClusterLayout before) {
         this.before = before;
-        partitions = before.placements().keySet().stream().filter(id -> !id.isSystem()).toList();
+
         before.placements()
                 .forEach((partition, nodes) -> {
                     List<NodeId> staying = new ArrayList<>(nodes);
                     staying.retainAll(before.nodes());
                     placements.put(partition, staying);
                 });
+        placements.keySet().removeIf(before::isParent);
+        partitions = placements.keySet().stream().filter(id -> !id.isSystem()).toList();
         before.nodes().forEach(node -> replicaCounts.put(node, 0));
         partitions.forEach(id -> nodesOf(id).forEach(node -> count(id, node, 1)));
     }

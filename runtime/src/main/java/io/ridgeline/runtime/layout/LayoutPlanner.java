@@ -20,12 +20,19 @@ import java.util.TreeSet;
 /// Checks a requested change, and computes the layout that it leads to. Has no side effects.
 final class LayoutPlanner {
     private final ClusterLayout layout;
+    private final SplitPlanner splits;
     private final SortedMap<NodeId, Member> running;
     private final int replicasWanted;
 
+    /// @param splits plans the splits and merges of the same layout
     /// @param running the members that are connected and support layouts
     /// @param replicasWanted the number of replicas once there are enough nodes
-    LayoutPlanner(ClusterLayout layout, SortedMap<NodeId, Member> running, int replicasWanted) {
+    LayoutPlanner(
+            ClusterLayout layout,
+            SplitPlanner splits,
+            SortedMap<NodeId, Member> running,
+            int replicasWanted) {
+        this.splits = splits;
         this.layout = layout;
         this.running = running;
         this.replicasWanted = replicasWanted;
@@ -51,13 +58,17 @@ final class LayoutPlanner {
                                     node("by", request.getReplaceNode().getBy()));
                     case BALANCE -> Balancer.balance(layout);
                     case MOVE_REPLICA -> move(request.getMoveReplica());
+                    case SPLIT_PARTITION -> splits.split(request.getSplitPartition());
+                    case MERGE_PARTITIONS -> splits.merge(request.getMergePartitions());
                     case CHANGE_NOT_SET ->
                             throw new RefusedException(Refusal.invalid("change", "is missing"));
                 };
         next.placements()
                 .forEach((partition, nodes) -> {
                     for (NodeId node : nodes) {
-                        if (!layout.nodesOf(partition).contains(node)
+                        // A child begins where its parent is, even without one of these nodes.
+                        if (layout.placements().containsKey(partition)
+                                && !layout.nodesOf(partition).contains(node)
                                 && !running.containsKey(node)) {
                             throw refused(
                                     "node "
@@ -113,6 +124,10 @@ final class LayoutPlanner {
         List<NodeId> nodes = layout.nodesOf(partition);
         if (nodes.isEmpty()) {
             throw new RefusedException(ReadRefusals.unknown(partition));
+        } else if (layout.isParent(partition)) {
+            throw refused(
+                    "partition %s stays on the nodes of its children %s; move those"
+                            .formatted(partition, layout.lineage().childrenOf(partition)));
         }
         NodeId from = node("from", move.getFrom());
         NodeId to = node("to", move.getTo());
@@ -155,7 +170,13 @@ final class LayoutPlanner {
                         ? Math.clamp(replicasWanted, layout.replicas(), zones.size())
                         : layout.replicas();
         return new ClusterLayout(
-                layout.history(), layout.version(), replicas, zones, removed, layout.placements());
+                layout.history(),
+                layout.version(),
+                replicas,
+                zones,
+                removed,
+                layout.placements(),
+                layout.lineage());
     }
 
     private void requireInLayout(NodeId node) {

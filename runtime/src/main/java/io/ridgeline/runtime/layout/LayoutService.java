@@ -9,6 +9,7 @@ import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.Role;
 import io.ridgeline.runtime.cluster.ClusterLayout;
+import io.ridgeline.runtime.cluster.ClusterRecord;
 import io.ridgeline.runtime.cluster.Peers;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -44,6 +45,7 @@ public final class LayoutService implements AutoCloseable {
 
     private final NodeId self;
     private final RidgelineConfig config;
+    private final ClusterRecord record;
     private final LayoutStore store;
     private final Peers peers;
     private final Supplier<List<Member>> connected;
@@ -56,6 +58,9 @@ public final class LayoutService implements AutoCloseable {
                     Thread.ofPlatform().daemon().name("ridgeline-layout").factory());
     private volatile ClusterLayout current;
 
+    /// Guarded by this.
+    private boolean isHalted;
+
     // The following fields belong to the thread of the timer.
     private final AutoBalancer autoBalancer;
     private LogPosition readUpTo = LogPosition.NONE;
@@ -67,6 +72,7 @@ public final class LayoutService implements AutoCloseable {
     /// @param system the system partition
     public LayoutService(
             RidgelineConfig config,
+            ClusterRecord record,
             ClusterLayout initial,
             LayoutStore store,
             Peers peers,
@@ -76,6 +82,7 @@ public final class LayoutService implements AutoCloseable {
             ReplicaSurvey survey) {
         this.self = new NodeId(config.node());
         this.config = config;
+        this.record = record;
         this.current = initial;
         this.store = store;
         this.peers = peers;
@@ -150,11 +157,28 @@ public final class LayoutService implements AutoCloseable {
         if (!layout.isNewerThan(current)) {
             return;
         }
+        if (!layout.lineage().containsAll(current.lineage())) {
+            haltForLostSplits(layout);
+            return;
+        }
         store.save(layout);
         current = layout;
         loops.forEach(loop -> loop.place(layout));
         peers.setLayout(layout);
         LOG.infof("layout %d places the partitions on %s", layout.version(), layout.nodes());
+    }
+
+    /// The layout was changed after a recovery of the system partition, by nodes that knew nothing
+    /// of a split or merge. They may use the numbers of its children for other keys.
+    private void haltForLostSplits(ClusterLayout layout) {
+        if (!isHalted) {
+            isHalted = true;
+            String reason =
+                    "layout %d lacks splits or merges that this node has (%s); keep its data folder, and see \"Split and merge partitions\" in docs/operations.md"
+                            .formatted(layout.version(), current.lineage());
+            LOG.errorf("stopping all partitions: %s", reason);
+            loops.forEach(loop -> loop.submit((shard, now) -> shard.halt(reason, now)));
+        }
     }
 
     /// The previous release would take the system partition for one of its own. So it is opened
@@ -226,6 +250,7 @@ public final class LayoutService implements AutoCloseable {
         ClusterLayout layout = current;
         return replicas.describe(
                 peers.newestLayout().filter(heard -> heard.isNewerThan(layout)).orElse(layout),
+                record,
                 copyRate());
     }
 
@@ -240,6 +265,9 @@ public final class LayoutService implements AutoCloseable {
     public ChangeLayoutResponse change(ChangeLayoutRequest request) {
         if (current.version() == 0) {
             requireFirstLayoutAllowed();
+            if (isAlone()) {
+                openSystemPartitionFor(request);
+            }
         }
         LayoutStream.Tail tail = stream.readLatest();
         SortedMap<NodeId, Member> running = running();
@@ -248,7 +276,13 @@ public final class LayoutService implements AutoCloseable {
         tail.layout().ifPresent(this::adopt);
         peers.newestLayout().ifPresent(this::adopt);
         ClusterLayout before = current;
-        ClusterLayout after = new LayoutPlanner(before, running, config.replicas()).plan(request);
+        ClusterLayout after =
+                new LayoutPlanner(
+                                before,
+                                new SplitPlanner(before, record, replicas::logVersion),
+                                running,
+                                config.replicas())
+                        .plan(request);
         // Even without moves, the first layout spreads the coordinators.
         if (!after.equals(before) || (before.version() == 0 && request.hasBalance())) {
             after = after.withNextVersion(system.published().history());
@@ -264,7 +298,7 @@ public final class LayoutService implements AutoCloseable {
         }
         List<ReplicaMove> moves = replicas.moves(before, after);
         return ChangeLayoutResponse.newBuilder()
-                .setLayout(replicas.describe(after, copyRate()))
+                .setLayout(replicas.describe(after, record, copyRate()))
                 .addAllMoves(moves)
                 .setCopyMillis(SurveyResult.copyMillis(moves, copyRate()))
                 .build();
@@ -296,10 +330,24 @@ public final class LayoutService implements AutoCloseable {
                                         .formatted(partition, layout.nodesOf(partition))));
             }
         }
-        if (layout.nodes().equals(Set.of(self)) && running.size() == 1) {
+    }
+
+    private boolean isAlone() {
+        return current.nodes().equals(Set.of(self)) && running().size() == 1;
+    }
+
+    /// A single node needs a layout only to split or merge.
+    private void openSystemPartitionFor(ChangeLayoutRequest request) {
+        if (!request.hasSplitPartition() && !request.hasMergePartitions()) {
             throw LayoutPlanner.refused(
-                    "no other node is connected; see \"Add, replace and remove nodes\" in"
-                            + " docs/operations.md");
+                    "no other node is connected; see \"Add, replace and remove nodes\" in docs/operations.md");
+        }
+        if (!system.isLocal()) {
+            system.loop().found(system.id(), List.of(self));
+            throw new RefusedException(
+                    Refusal.of(
+                            ErrorCode.NOT_READY,
+                            "the system partition is being opened; try again"));
         }
     }
 

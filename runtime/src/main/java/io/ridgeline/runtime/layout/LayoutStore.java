@@ -11,7 +11,6 @@ import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -50,15 +49,13 @@ public final class LayoutStore {
     /// The layout alone does not tell: the only replica may still be on its way to this node.
     public Set<PartitionId> unreplicated(ClusterRecord record, NodeId self, int bucket) {
         ClusterLayout founding = ClusterLayout.founding(record);
-        Set<PartitionId> sole = onlyOn(self, load().orElse(founding));
+        ClusterLayout layout = load().orElse(founding);
+        Set<PartitionId> sole = onlyOn(self, layout);
         sole.retainAll(
                 storage.read(UNREPLICATED)
                         .map(LayoutStore::partitions)
                         .orElseGet(() -> onlyOn(self, founding)));
-        sole.removeIf(id ->
-                id.isSystem()
-                        ? bucket != 0
-                        : Objects.requireNonNull(record.placements().get(id)).bucket() != bucket);
+        sole.removeIf(id -> layout.bucketOf(id, record) != bucket);
         return sole;
     }
 

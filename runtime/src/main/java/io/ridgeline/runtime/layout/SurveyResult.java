@@ -5,6 +5,7 @@ import io.ridgeline.api.v1.LayoutNode;
 import io.ridgeline.api.v1.PlacedPartition;
 import io.ridgeline.api.v1.ReplicaMove;
 import io.ridgeline.runtime.cluster.ClusterLayout;
+import io.ridgeline.runtime.cluster.ClusterRecord;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import java.util.ArrayList;
@@ -56,7 +57,10 @@ final class SurveyResult {
         after.placements()
                 .forEach((partition, nodes) -> {
                     List<NodeId> old = before.nodesOf(partition);
-                    moves.addAll(pair(partition, without(old, nodes), without(nodes, old)));
+                    // A new child has nothing to copy.
+                    if (!old.isEmpty()) {
+                        moves.addAll(pair(partition, without(old, nodes), without(nodes, old)));
+                    }
                 });
         return moves;
     }
@@ -111,7 +115,7 @@ final class SurveyResult {
     /// {@return a layout with its progress}
     ///
     /// @param copyRate the bytes per second that a node receives for new replicas
-    Layout describe(ClusterLayout layout, long copyRate) {
+    Layout describe(ClusterLayout layout, ClusterRecord record, long copyRate) {
         Layout.Builder message = Layout.newBuilder().setVersion(layout.version());
         layout.zones()
                 .forEach((node, zone) ->
@@ -127,7 +131,11 @@ final class SurveyResult {
             PlacedPartition.Builder placed =
                     message.addPartitionsBuilder()
                             .setPartition(partition.value())
-                            .addAllNodes(names(nodes));
+                            .addAllNodes(names(nodes))
+                            .addAllParents(numbers(layout.lineage().parentsOf(partition)))
+                            .addAllChildren(numbers(layout.lineage().childrenOf(partition)))
+                            .setPlanned(isPlanned(layout, partition))
+                            .setBucket(layout.bucketOf(partition, record));
             ReplicaReport coordinator = coordinator(partition).orElse(null);
             if (coordinator != null) {
                 placed.setCoordinator(coordinator.node().name())
@@ -140,6 +148,17 @@ final class SurveyResult {
         return message.setSettled(isKnown && message.getRemainingMovesCount() == 0)
                 .setRemainingMillis(copyMillis(message.getRemainingMovesList(), copyRate))
                 .build();
+    }
+
+    /// A child has no log before its parents have ended. Its own children show that it had one.
+    private boolean isPlanned(ClusterLayout layout, PartitionId partition) {
+        return !layout.lineage().parentsOf(partition).isEmpty()
+                && !layout.isParent(partition)
+                && logVersion(partition) == 0;
+    }
+
+    private static List<Integer> numbers(List<PartitionId> partitions) {
+        return partitions.stream().map(PartitionId::value).toList();
     }
 
     private static List<String> names(List<NodeId> nodes) {

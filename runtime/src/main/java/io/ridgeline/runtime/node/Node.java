@@ -292,7 +292,7 @@ public final class Node {
             action = onFailure;
         }
         started.onRejected(action::accept);
-        scrubber.start(started.loops(), started.partitions().allIncludingSystem());
+        scrubber.start(started.loops(), started.partitions()::allIncludingSystem);
         LOG.infof(
                 "node %s of cluster %s: %d partitions in %d buckets recovered in %d ms",
                 started.self().node(),

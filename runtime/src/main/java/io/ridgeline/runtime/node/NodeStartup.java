@@ -81,7 +81,7 @@ final class NodeStartup {
     private final Optional<Credentials> credentials;
     private final QuorumPolicy quorum;
 
-    /// @param onOpened called for each partition of clients, before its loop starts
+    /// @param onOpened called for each partition of clients, before its loop serves it
     NodeStartup(
             NodeConfiguration configuration,
             ShardLoopListener listener,
@@ -195,6 +195,7 @@ final class NodeStartup {
         LayoutService layoutService =
                 new LayoutService(
                         configuration.values(),
+                        record,
                         layout,
                         layouts,
                         peers,
@@ -377,11 +378,19 @@ final class NodeStartup {
             if (bucket == 0) {
                 opened.add(loop.add(ClusterLayout.SYSTEM, layout.nodesOf(ClusterLayout.SYSTEM)));
             }
+        }
+        PartitionTable table =
+                new PartitionTable(record.clusterId(), opened, record::partitionOfSlot);
+        for (ShardLoop loop : loops) {
+            loop.setChildListener((child, lineage) -> {
+                onOpened.accept(child);
+                table.addChild(child, lineage);
+            });
             if (layout.version() > 0) {
                 loop.placeBeforeStart(layout);
             }
         }
-        return new PartitionTable(record.clusterId(), opened, record::partitionOfSlot);
+        return table;
     }
 
     private ShardLoop loop(LogBucket log, ShardSettings settings) {

@@ -167,6 +167,10 @@ final class EngineEventLogger {
                             e.finished()
                                     ? "restored {} from a backup"
                                     : "restoring {} from a backup; clients must wait until it is finished");
+            case EngineEvent.Ended e -> info("{} has ended, and continues in " + e.children());
+            case EngineEvent.EndPostponed _ ->
+                    warn(
+                            "{} cannot be split or merged yet, because keys stay locked or the disk is full; it tries again. See 'ridgeline transaction list'");
             case EngineEvent.LogVersionRaised e -> info("{}: the log uses version " + e.version());
             case EngineEvent.MembersChanged e -> info("{}: the replicas are " + e.members());
             case EngineEvent.ReplicaRemoved _ -> info("deleted the data of {} on this node");
@@ -226,6 +230,7 @@ final class EngineEventLogger {
                     EngineEvent.MessageRefused _,
                     EngineEvent.Forwarded _,
                     EngineEvent.LockOverdue _,
+                    EngineEvent.Begun _,
                     EngineEvent.DuplicateAnswered _ ->
                     null;
         };

@@ -176,7 +176,9 @@ public final class NodeMonitor implements AutoCloseable {
                 .forEach((loop, request) -> {
                     if (request.answer().isDone()) {
                         requests.remove(loop);
-                        request.answer().join().values().forEach(status -> update(status, now));
+                        request.answer().join().values().stream()
+                                .filter(status -> !status.planned())
+                                .forEach(status -> update(status, now));
                     }
                 });
         for (Partition partition : running.partitions().allIncludingSystem()) {

@@ -18,8 +18,6 @@ import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.shard.ShardLoop;
-import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
@@ -57,22 +55,19 @@ public final class BackupReads {
     public CompletableFuture<BackupPoint> point(GetBackupPointRequest request) {
         Partition partition = planner.requireLocal(planner.partition(request.getPartition()));
         CompletableFuture<ReadIndex> published = new CompletableFuture<>();
-        ShardLoop loop = partition.loop();
-        // The state that belongs to a read index is published at the end of the turn.
+
         readIndexes.request(
                 partition,
                 new Level.Linearizable(),
                 System.nanoTime() + timeout.toNanos(),
-                index -> loop.submit((_, _) -> loop.afterTurn(() -> published.complete(index))));
+                index -> ReadIndexes.afterPublishing(partition, () -> published.complete(index)));
         return published.thenApplyAsync(
                 index ->
                         switch (index) {
                             case ReadIndex.Refused(Refusal refusal) ->
                                     throw new RefusedException(refusal);
                             case ReadIndex.UpTo upTo ->
-                                    describe(
-                                            partition.id(),
-                                            stateWith(partition, upTo.lastSequence()));
+                                    describe(partition, stateWith(partition, upTo.lastSequence()));
                         },
                 executor);
     }
@@ -86,14 +81,18 @@ public final class BackupReads {
         return state;
     }
 
-    private BackupPoint describe(PartitionId partition, PartitionView state) {
+    private BackupPoint describe(Partition partition, PartitionView state) {
         BackupPoint.Builder point =
                 BackupPoint.newBuilder()
-                        .setPartition(partition.value())
+                        .setPartition(partition.id().value())
                         .setCluster(cluster.toString())
                         .setHistory(state.history())
                         .setLastSequence(state.lastSequence())
                         .setTimeMillis(System.currentTimeMillis());
+        partition.parents().forEach(parent -> point.addParents(parent.id().value()));
+        if (state.end() != null) {
+            point.setEndSequence(state.lastVisibleSequence());
+        }
         for (Fork fork : state.forks()) {
             point.addAncestors(
                     ancestor(

@@ -35,9 +35,7 @@ final class CallReadIndexes {
     void require(Partition partition, long sequence, long deadlineNanos) {
         PartitionView published = readable(partition);
         if (sequence <= published.lastSequence()) {
-            known.put(
-                    partition.id(),
-                    new ReadIndex.UpTo(published.watermark().index(), published.lastSequence()));
+            known.put(partition.id(), ReadIndex.UpTo.of(published));
         } else {
             ask(partition, new Level.Session(published.history(), sequence), -1, deadlineNanos);
         }
@@ -56,7 +54,10 @@ final class CallReadIndexes {
         ask(partition, new Level.Linearizable(partitionKey), sequence, deadlineNanos);
     }
 
-    private static PartitionView readable(Partition partition) {
+    /// {@return the state of a partition}
+    ///
+    /// @throws RefusedException if it cannot be read here at the moment
+    static PartitionView readable(Partition partition) {
         PartitionView published = partition.published();
         if (!published.readable()) {
             throw new RefusedException(ReadRefusals.unreadable(partition.id()));
@@ -75,10 +76,26 @@ final class CallReadIndexes {
                         case ReadIndex.UpTo upTo -> known.put(partition.id(), upTo);
                         case ReadIndex.Refused(Refusal why) -> refusal = why;
                     }
-                    if (awaited.decrementAndGet() == 0) {
-                        wake.run();
+                    if (index instanceof ReadIndex.UpTo upTo
+                            && needsPublishedState(partition, upTo)) {
+                        ReadIndexes.afterPublishing(partition, this::onAnswered);
+                    } else {
+                        onAnswered();
                     }
                 });
+    }
+
+    /// The read will look for the children of the partition, or apply its trims to its ancestors.
+    private static boolean needsPublishedState(Partition partition, ReadIndex.UpTo index) {
+        return index.end() != null
+                || (!partition.parents().isEmpty()
+                        && partition.published().watermark().index() < index.index());
+    }
+
+    private void onAnswered() {
+        if (awaited.decrementAndGet() == 0) {
+            wake.run();
+        }
     }
 
     /// {@return whether all read indexes are known; if not, the call is continued once they are}

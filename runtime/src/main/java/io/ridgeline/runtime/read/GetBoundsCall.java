@@ -4,8 +4,9 @@ import io.grpc.ServerCall;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.engine.EngineEvent.Transfer.Step;
-import io.ridgeline.engine.query.TrimmedEvents;
+import io.ridgeline.engine.PartitionEnd;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
@@ -20,6 +21,8 @@ final class GetBoundsCall extends StreamingCall<GetBoundsRequest> {
     private final CallAccess access = CallAccess.current();
     private final long deadlineNanos;
     private volatile @Nullable GetBoundsRequest request;
+
+    /// Null until the read index is requested.
     private @Nullable PartitionCursor cursor;
 
     GetBoundsCall(
@@ -46,42 +49,56 @@ final class GetBoundsCall extends StreamingCall<GetBoundsRequest> {
         if (received == null) {
             throw new RefusedException(Refusal.missingRequest());
         }
-        if (cursor == null) {
-            cursor = plan(received);
-            readIndexes.requireLatest(
-                    cursor.partition(), received.getPartitionKey(), -1, deadlineNanos);
-        }
         if (!readIndexes.areKnown()) {
             return Step.WAIT;
         }
-        Partition partition = cursor.partition();
+        KeyPartitions ofKey =
+                received.hasPartition() && received.getStream().isEmpty()
+                        ? null
+                        : planner.localPartitionsOfKey(received.getPartitionKey());
+        Partition partition =
+                ofKey == null
+                        ? planner.requireLocal(planner.partition(received.getPartition()))
+                        : ofKey.owner();
+        // After a split or merge, the key has another partition.
+        if (cursor == null || cursor.partition() != partition) {
+            if (!received.getStream().isEmpty()) {
+                access.requireStream(received.getStream());
+            }
+            cursor = PartitionCursor.after(partition, null, -1);
+            readIndexes.requireLatest(partition, received.getPartitionKey(), -1, deadlineNanos);
+            return Step.MORE;
+        }
         ReadIndex.UpTo end = readIndexes.of(partition);
         GetBoundsResponse.Builder bounds =
                 GetBoundsResponse.newBuilder().setEnd(cursor.positionAt(end.lastSequence()));
-        StreamKey stream = cursor.stream();
-        if (stream != null) {
-            bounds.setFirstVersion(
-                            TrimmedEvents.of(stream, partition.reader(), end.index())
-                                    .firstVersion(stream))
-                    .setNextVersion(
-                            new StreamVersionLookup(stream).nextVersion(partition, end.index()));
+        PartitionEnd ended = end.end();
+        if (ofKey != null && ended != null) {
+            throw new RefusedException(ReadRefusals.awaitingChildren(partition.id()));
+        } else if (ended != null) {
+            bounds.setEnded(PartitionEnds.toMessage(partition.id(), ended));
+        } else if (ofKey != null) {
+            describeKey(received, ofKey, end, bounds);
         }
         cursor.requireValid();
         send(EncodedMessage.of(bounds.build().toByteArray()));
         return Step.DONE;
     }
 
-    private PartitionCursor plan(GetBoundsRequest received) {
-        String stream = received.getStream();
-        Partition partition =
-                received.hasPartition() && stream.isEmpty()
-                        ? planner.requireLocal(planner.partition(received.getPartition()))
-                        : planner.localPartitionOfKey(received.getPartitionKey());
-        if (stream.isEmpty()) {
-            return PartitionCursor.after(partition, null, -1);
+    private static void describeKey(
+            GetBoundsRequest received,
+            KeyPartitions ofKey,
+            ReadIndex.UpTo end,
+            GetBoundsResponse.Builder bounds) {
+        if (!received.getStream().isEmpty()) {
+            StreamKey stream = new StreamKey(received.getPartitionKey(), received.getStream());
+            bounds.setFirstVersion(ofKey.firstVersion(stream, end.index()))
+                    .setNextVersion(ofKey.nextVersion(stream, end.index()));
         }
-        access.requireStream(stream);
-        return PartitionCursor.after(
-                partition, new StreamKey(received.getPartitionKey(), stream), -1);
+        for (Partition ancestor : ofKey.ancestors()) {
+            bounds.addAncestors(
+                    PartitionCursor.after(ancestor, null, -1)
+                            .positionAt(CallReadIndexes.readable(ancestor).lastVisibleSequence()));
+        }
     }
 }

@@ -4,7 +4,6 @@ import io.grpc.ServerCall;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.engine.EngineEvent.Transfer.Step;
-import io.ridgeline.engine.query.TrimmedEvents;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -72,11 +71,12 @@ final class GetEventCall extends StreamingCall<GetEventRequest> {
 
         String key = received.getPartitionKey();
         if (!key.isEmpty()) {
-            Partition partition = planner.requireLocal(planner.partitionOfKey(key));
-            Optional<EventLocation> found =
-                    partition.reader().event(key, id, readableIndex(partition));
-            if (found.isPresent() && answer(partition, found.get())) {
-                return Step.DONE;
+            for (Partition partition : planner.localPartitionsOfKey(key).all().reversed()) {
+                Optional<EventLocation> found =
+                        partition.reader().event(key, id, readableIndex(partition));
+                if (found.isPresent() && answer(partition, found.get())) {
+                    return Step.DONE;
+                }
             }
         } else {
             // A partition that cannot be read matters only if no other one has the event.
@@ -112,7 +112,7 @@ final class GetEventCall extends StreamingCall<GetEventRequest> {
         Collection<Partition> searched =
                 key.isEmpty()
                         ? planner.partitions(received.getPartitionsList())
-                        : List.of(planner.partitionOfKey(key));
+                        : List.of(planner.localPartitionsOfKey(key).owner());
         SortedMap<PartitionId, Long> visible =
                 planner.sequences("visible", received.getVisible(), searched);
         for (Partition partition : searched) {
@@ -141,9 +141,9 @@ final class GetEventCall extends StreamingCall<GetEventRequest> {
         while (event.next()) {
             if (event.place() == location.place()) {
                 return access.canSee(event)
-                        && !TrimmedEvents.of(
+                        && !Trims.of(
                                         transaction.streams().get(event.streamPlace()),
-                                        partition.reader(),
+                                        partition,
                                         readableIndex(partition))
                                 .contains(transaction, event)
                         && PlaceholderSink.of(partition, this::write)

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.read;
 
 import io.ridgeline.api.v1.PartitionPosition;
+import io.ridgeline.engine.PartitionEnd;
 import io.ridgeline.engine.query.QueryCursor;
 import io.ridgeline.engine.query.TrimmedEvents;
 import io.ridgeline.runtime.access.CallAccess;
@@ -74,16 +75,27 @@ final class PartitionCursor {
         return cursor;
     }
 
+    /// {@return a cursor that goes on with the stream or key in its next partition}
+    PartitionCursor continueIn(Partition following) {
+        PartitionCursor cursor =
+                new PartitionCursor(following, stream, direction, stream == null ? 0 : next);
+        cursor.query = query == null ? null : query.fromStart();
+        cursor.afterGap = afterGap;
+        return cursor;
+    }
+
     /// {@return the end of the range that was searched; null unless the cursor reads a key}
     @Nullable PartitionPosition searchedPosition() {
         return query == null ? null : positionAt(query.position());
     }
 
+    /// The trims after the end of a partition are no part of any position.
     PartitionPosition positionAt(long sequence) {
+        PartitionEnd end = partition.published().end();
         return PartitionPosition.newBuilder()
                 .setPartition(partition.id().value())
                 .setHistory(history)
-                .setSequence(sequence)
+                .setSequence(end == null ? sequence : Math.min(sequence, end.lastSequence()))
                 .build();
     }
 
@@ -163,9 +175,9 @@ final class PartitionCursor {
         if (stream != null) {
             return readStream(stream, end.index(), bytesMax, visible);
         }
-        LogReader reader = partition.reader();
-        List<Entry> entries = reader.transactions(next, direction, end.index(), bytesMax);
-        return readEntries(entries, TrimmedEvents.among(entries, reader, end.index()), visible);
+        List<Entry> entries =
+                partition.reader().transactions(next, direction, end.index(), bytesMax);
+        return readEntries(entries, Trims.among(entries, partition, end.index()), visible);
     }
 
     private boolean readKey(QueryCursor matches, ReadIndex.UpTo end, int bytesMax, EventSink sink) {
@@ -177,13 +189,21 @@ final class PartitionCursor {
                 end.index(),
                 end.lastSequence(),
                 bytesMax,
-                (transaction, event) -> sink.accept(partition, transaction, event));
+                (transaction, event) ->
+                        (end.end() != null && isTrimmed(transaction, event, end))
+                                || sink.accept(partition, transaction, event));
         if (!partition.published().readable()) {
             // A log that was just deleted for a rebuild has no matches, which proves nothing.
             throw new RefusedException(ReadRefusals.unreadable(partition.id()));
         }
         next = matches.position() + 1;
         return true;
+    }
+
+    /// The search knows only the trims of this partition.
+    private boolean isTrimmed(Transaction transaction, Events event, ReadIndex.UpTo end) {
+        return Trims.of(transaction.streams().get(event.streamPlace()), partition, end.index())
+                .contains(transaction, event);
     }
 
     private boolean readStream(StreamKey key, long lastIndex, int bytesMax, EventSink sink) {
@@ -194,7 +214,7 @@ final class PartitionCursor {
             afterSequence = -1;
         }
         LogReader reader = partition.reader();
-        TrimmedEvents trimmed = TrimmedEvents.of(key, reader, lastIndex);
+        TrimmedEvents trimmed = Trims.of(key, partition, lastIndex);
         if (next < trimmed.firstVersion(key)) {
             if (direction == Direction.BACKWARD) {
                 return false;

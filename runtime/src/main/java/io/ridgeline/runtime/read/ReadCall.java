@@ -4,14 +4,23 @@ import io.grpc.ServerCall;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.engine.EngineEvent.Transfer.Step;
+import io.ridgeline.engine.PartitionEnd;
+import io.ridgeline.engine.query.ReadOrder;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
+import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,16 +32,24 @@ final class ReadCall<Q> extends StreamingCall<Q> {
     /// A search without results shows at this interval that it is still running.
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private final ReadService reads;
     private final Function<Q, ReadPlan> planner;
     private final CallAccess access = CallAccess.current();
     private final long deadlineNanos;
     private final int pageBytes;
+    private volatile @Nullable Q request;
     private volatile @Nullable ReadPlan plan;
     private volatile @Nullable Refusal refusal;
     private final CallReadIndexes readIndexes;
 
-    /// The index of the part to read next.
-    private int nextPart;
+    /// The parts that are being read, the next one first.
+    private final Deque<ReadPlan.Part> active = new ArrayDeque<>();
+
+    /// Null until the read indexes are known.
+    private @Nullable ReadOrder order;
+
+    /// The last cursor that was used.
+    private @Nullable PartitionCursor cursor;
 
     /// The number of events that the limit still allows.
     private long left;
@@ -48,6 +65,7 @@ final class ReadCall<Q> extends StreamingCall<Q> {
             Function<Q, ReadPlan> planner,
             long deadlineNanos) {
         super(call, reads.executor(), reads.unreadResponses());
+        this.reads = reads;
         this.planner = planner;
         this.deadlineNanos = deadlineNanos;
         this.pageBytes = reads.pageBytes();
@@ -57,18 +75,17 @@ final class ReadCall<Q> extends StreamingCall<Q> {
     }
 
     @Override
-    public void onMessage(Q request) {
+    public void onMessage(Q received) {
         try {
-            ReadPlan newPlan = planner.apply(request);
-            left = newPlan.limit();
-            requestReadIndexes(newPlan);
-            plan = newPlan;
+            request = received;
+            start(planner.apply(received));
         } catch (RefusedException e) {
             refusal = e.refusal();
         }
     }
 
-    private void requestReadIndexes(ReadPlan newPlan) {
+    private void start(ReadPlan newPlan) {
+        left = newPlan.limit();
         for (ReadPlan.Part part : newPlan.parts()) {
             Partition partition = part.partition();
             if (newPlan.latest()) {
@@ -81,6 +98,7 @@ final class ReadCall<Q> extends StreamingCall<Q> {
                 readIndexes.require(partition, part.visibleSequence(), deadlineNanos);
             }
         }
+        plan = newPlan;
     }
 
     @Override
@@ -96,43 +114,106 @@ final class ReadCall<Q> extends StreamingCall<Q> {
         if (reading == null) {
             throw new RefusedException(Refusal.missingRequest());
         }
-        int parts = reading.parts().size();
-        for (int tried = 0; tried < parts && left > 0; tried++) {
-            int index = (nextPart + tried) % parts;
-            ReadPlan.Part part = reading.parts().get(index);
-            out = ThreadLocalOutput.take();
-            boolean any =
-                    part.cursor()
-                            .read(
-                                    readIndexes.of(part.partition()),
-                                    pageBytes,
-                                    (_, transaction, event) ->
-                                            accept(
-                                                    part.cursor(),
-                                                    reading.filter(),
-                                                    transaction,
-                                                    event));
-            if (out.length() > 0 || (any && System.nanoTime() - sentNanos > PROGRESS_NANOS)) {
-                sentNanos = System.nanoTime();
-                send(out.toMessage());
-            }
-            if (any) {
-                nextPart = (index + 1) % parts;
+        if (order == null) {
+            if (planAgainAfterEnd(reading)) {
                 return Step.MORE;
             }
+            order = new ReadOrder(reading.partitions().stream().map(Partition::id).toList(), false);
+            activateReady(reading, order);
         }
-        for (ReadPlan.Part part : reading.parts()) {
-            PartitionPosition searched = part.cursor().searchedPosition();
-            if (searched != null) {
-                send(
-                        EncodedMessage.of(
-                                ReadResponse.newBuilder()
-                                        .setPosition(searched)
-                                        .build()
-                                        .toByteArray()));
+        while (!active.isEmpty() && left > 0) {
+            ReadPlan.Part part = active.remove();
+            if (readPage(reading, part)) {
+                active.add(part);
+                return Step.MORE;
+            } else if (!part.following().isEmpty()) {
+                active.add(part.rest());
+            } else {
+                onFinished(reading, order, part.partition());
             }
         }
+        PartitionPosition searched =
+                (cursor == null ? reading.parts().getFirst().cursor() : cursor).searchedPosition();
+        if (searched != null) {
+            send(ReadResponse.newBuilder().setPosition(searched));
+        }
         return Step.DONE;
+    }
+
+    /// Writes that were acknowledged before the read may be in children that this node did not know
+    /// when it made the plan (E5).
+    ///
+    /// @return whether there is a new plan
+    private boolean planAgainAfterEnd(ReadPlan old) {
+        if (!old.latest()
+                || old.scope() == ReadPlan.Scope.PARTITION
+                || old.scope() == ReadPlan.Scope.SOME) {
+            return false;
+        }
+        List<Partition> planned = old.partitions();
+        List<PartitionId> ids = planned.stream().map(Partition::id).toList();
+        for (Partition partition : planned) {
+            PartitionEnd end = readIndexes.of(partition).end();
+            if (end != null && !ids.containsAll(end.children())) {
+                ReadPlan newPlan = planner.apply(Objects.requireNonNull(request));
+                if (newPlan.partitions().equals(planned)) {
+                    throw new RefusedException(ReadRefusals.awaitingChildren(partition.id()));
+                }
+                start(newPlan);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void activateReady(ReadPlan reading, ReadOrder order) {
+        Set<PartitionId> ready = Set.copyOf(order.takeReady(reads.lineage(), _ -> true));
+        reading.parts().stream()
+                .filter(part -> ready.contains(part.partition().id()))
+                .forEach(active::add);
+    }
+
+    /// {@return whether anything was left to read}
+    private boolean readPage(ReadPlan reading, ReadPlan.Part part) {
+        PartitionCursor current = part.cursor();
+        cursor = current;
+        ReadIndex.UpTo end =
+                current.partition() == part.partition()
+                        ? readIndexes.of(part.partition())
+                        : ReadIndex.UpTo.of(CallReadIndexes.readable(current.partition()));
+        out = ThreadLocalOutput.take();
+        boolean any =
+                current.read(
+                        end,
+                        pageBytes,
+                        (_, transaction, event) ->
+                                accept(current, reading.filter(), transaction, event));
+        if (out.length() > 0 || (any && System.nanoTime() - sentNanos > PROGRESS_NANOS)) {
+            sentNanos = System.nanoTime();
+            send(out.toMessage());
+        }
+        if (!any && !part.following().isEmpty()) {
+            // A log that was just deleted for a rebuild seems empty, and the read must not go on
+            // without it.
+            CallReadIndexes.readable(current.partition());
+        }
+        return any;
+    }
+
+    private void onFinished(ReadPlan reading, ReadOrder order, Partition partition) {
+        PartitionEnd end = readIndexes.of(partition).end();
+        if (end != null
+                && (reading.scope() == ReadPlan.Scope.SOME
+                        || reading.scope() == ReadPlan.Scope.ALL)) {
+            CallReadIndexes.readable(partition);
+            send(ReadResponse.newBuilder().setEnded(PartitionEnds.toMessage(partition.id(), end)));
+            order.onFinished(partition.id(), end);
+            activateReady(reading, order);
+        }
+    }
+
+    private void send(ReadResponse.Builder response) {
+        send(EncodedMessage.of(response.build().toByteArray()));
     }
 
     private boolean accept(

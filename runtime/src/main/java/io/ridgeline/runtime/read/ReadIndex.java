@@ -1,6 +1,10 @@
 package io.ridgeline.runtime.read;
 
+import io.ridgeline.engine.PartitionEnd;
+import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.ReadIndexResult;
 import io.ridgeline.runtime.refusal.Refusal;
+import org.jspecify.annotations.Nullable;
 
 /// The position up to which a read sees a partition, or the reason why it is refused.
 sealed interface ReadIndex {
@@ -9,7 +13,21 @@ sealed interface ReadIndex {
     ///
     /// @param index the index of the last entry, in this node's log
     /// @param lastSequence the sequence of the last event up to there; −1 if there is none
-    record UpTo(long index, long lastSequence) implements ReadIndex {}
+    /// @param end null unless the partition has ended up to there
+    record UpTo(long index, long lastSequence, @Nullable PartitionEnd end) implements ReadIndex {
+        /// {@return the position of everything that a replica has published}
+        static UpTo of(PartitionView state) {
+            return new UpTo(state.watermark().index(), state.lastVisibleSequence(), state.end());
+        }
+
+        static UpTo of(ReadIndexResult.Ready ready) {
+            PartitionEnd end = ready.end();
+            return new UpTo(
+                    ready.watermark().index(),
+                    end == null ? ready.lastSequence() : end.lastSequence(),
+                    end);
+        }
+    }
 
     /// The read is refused.
     record Refused(Refusal refusal) implements ReadIndex {}

@@ -85,6 +85,12 @@ public final class ReadIndexes {
         partition.loop().submit((shard, nowNanos) -> shard.onReadIndex(request, nowNanos));
     }
 
+    /// Runs a task on the shard's thread once the state that belongs to a read index is published,
+    /// which happens at the end of a turn.
+    static void afterPublishing(Partition partition, Runnable task) {
+        partition.loop().submit((_, _) -> partition.loop().afterTurn(task));
+    }
+
     /// Repeats no request from now on.
     void stop() {
         stopping = true;
@@ -147,7 +153,7 @@ public final class ReadIndexes {
 
     private ReadIndex readIndex(ReadIndexResult result) {
         return result instanceof ReadIndexResult.Ready ready
-                ? new ReadIndex.UpTo(ready.watermark().index(), ready.lastSequence())
+                ? ReadIndex.UpTo.of(ready)
                 : new ReadIndex.Refused(ReadRefusals.of(result, addresses));
     }
 

@@ -5,20 +5,50 @@ import java.util.List;
 
 /// The partitions and streams that a read call reads.
 ///
-/// @param parts one for each partition or stream; they are read in turn, page by page
+/// @param scope tells what the end of a partition means for the read
+/// @param parts ascending; they are read in turn, page by page, but children after their parents
 /// @param limit the maximum number of events; [Long#MAX_VALUE] for no limit
 /// @param latest whether the read is linearizable
 /// @param filter selects the events to return
-record ReadPlan(List<Part> parts, long limit, boolean latest, EventFilter filter) {
+record ReadPlan(Scope scope, List<Part> parts, long limit, boolean latest, EventFilter filter) {
+    /// The kinds of reads.
+    enum Scope {
+        /// A stream or a key, in all partitions that have had it.
+        KEY,
+        /// One partition.
+        PARTITION,
+        /// The partitions that the request names.
+        SOME,
+        /// All partitions.
+        ALL
+    }
 
-    /// The part of a read in one partition.
+    /// The part of a read in one partition, or in the partitions of a key.
     ///
-    /// @param visibleSequence the last sequence that the client has already seen and that the read
-    ///   must be able to see; -1 for none
-    record Part(PartitionCursor cursor, long visibleSequence) {
-
-        Partition partition() {
-            return cursor.partition();
+    /// @param following the partitions in which the cursor continues, in that order
+    /// @param partition the partition whose read index ends the read; all others have ended
+    /// @param visibleSequence the last sequence of it that the client has already seen and that the
+    ///   read must be able to see; -1 for none
+    record Part(
+            PartitionCursor cursor,
+            List<Partition> following,
+            Partition partition,
+            long visibleSequence) {
+        Part(PartitionCursor cursor, long visibleSequence) {
+            this(cursor, List.of(), cursor.partition(), visibleSequence);
         }
+
+        /// {@return the rest of this part after the partition of its cursor}
+        Part rest() {
+            return new Part(
+                    cursor.continueIn(following.getFirst()),
+                    following.subList(1, following.size()),
+                    partition,
+                    visibleSequence);
+        }
+    }
+
+    List<Partition> partitions() {
+        return parts.stream().map(Part::partition).toList();
     }
 }

@@ -11,6 +11,7 @@ import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.engine.Origin;
+import io.ridgeline.engine.PartitionEnd;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -21,6 +22,7 @@ import io.ridgeline.runtime.wire.QueryParser;
 import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Search;
@@ -34,6 +36,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Turns read and subscribe requests into plans: which partitions to read, and where to start.
@@ -53,25 +56,26 @@ final class ReadPlanner {
 
     ReadPlan plan(ReadStreamRequest request) {
         StreamKey key = streamKey(request.getStream(), request.getPartitionKey());
-        Partition partition = requireLocal(partitionOfKey(key.partitionKey()));
+        KeyPartitions ofKey = localPartitionsOfKey(key.partitionKey());
         Direction direction = direction(request.getDirection());
         long visible =
-                visibleSequence(request.getConsistency(), "after", request.getAfter(), partition);
+                visibleSequence(
+                        request.getConsistency(), "after", request.getAfter(), ofKey.owner());
+        List<Partition> inOrder =
+                direction == Direction.FORWARD ? ofKey.all() : ofKey.all().reversed();
+        PartitionCursor cursor;
         if (request.hasStartAfter()) {
             requireForward(direction, request.hasFromVersion(), "from_version");
-            return planAfter(
-                    partition,
-                    key,
-                    request.getStartAfter(),
-                    visible,
-                    limit(request.hasLimit(), request.getLimit()),
-                    request.getConsistency(),
-                    request.getFilter());
+            Start start = startAfter("start_after", request.getStartAfter(), ofKey);
+            cursor = PartitionCursor.after(start.partition(), key, start.sequence());
+            visible = Math.max(visible, start.sequenceIn(ofKey.owner()));
+        } else {
+            long from = request.hasFromVersion() ? request.getFromVersion() : start(direction);
+            cursor = new PartitionCursor(inOrder.getFirst(), key, direction, saturated(from));
         }
-        long from = request.hasFromVersion() ? request.getFromVersion() : start(direction);
         return plan(
-                new PartitionCursor(partition, key, direction, saturated(from)),
-                visible,
+                ReadPlan.Scope.KEY,
+                new ReadPlan.Part(cursor, following(cursor, inOrder), ofKey.owner(), visible),
                 limit(request.hasLimit(), request.getLimit()),
                 request.getConsistency(),
                 request.getFilter());
@@ -82,70 +86,103 @@ final class ReadPlanner {
         Direction direction = direction(request.getDirection());
         long visible =
                 visibleSequence(request.getConsistency(), "after", request.getAfter(), partition);
+        PartitionCursor cursor;
         if (request.hasStartAfter()) {
             requireForward(direction, request.hasFromSequence(), "from_sequence");
-            return planAfter(
-                    partition,
-                    null,
-                    request.getStartAfter(),
-                    visible,
-                    limit(request.hasLimit(), request.getLimit()),
-                    request.getConsistency(),
-                    request.getFilter());
+            long start = sequence("start_after", request.getStartAfter(), partition);
+            cursor = PartitionCursor.after(partition, null, start);
+            visible = Math.max(visible, start);
+        } else {
+            long from = request.hasFromSequence() ? request.getFromSequence() : start(direction);
+            cursor = new PartitionCursor(partition, null, direction, saturated(from));
         }
-        long from = request.hasFromSequence() ? request.getFromSequence() : start(direction);
         return plan(
-                new PartitionCursor(partition, null, direction, saturated(from)),
-                visible,
+                ReadPlan.Scope.PARTITION,
+                new ReadPlan.Part(cursor, visible),
                 limit(request.hasLimit(), request.getLimit()),
                 request.getConsistency(),
                 request.getFilter());
     }
 
     ReadPlan plan(ReadQueryRequest request) {
-        Partition partition = localPartitionOfKey(request.getPartitionKey());
-        long seen = sequence("after", request.getAfter(), partition);
+        KeyPartitions ofKey = localPartitionsOfKey(request.getPartitionKey());
+        Start start =
+                request.hasAfter()
+                        ? startAfter("after", request.getAfter(), ofKey)
+                        : startAt(request.getFromSequence(), ofKey);
         long visible =
-                visibleSequence(
-                        request.getConsistency(), "visible", request.getVisible(), partition);
-        Search search =
-                new Search(
-                        request.getPartitionKey(),
-                        QueryParser.parse(request.getFilter()),
-                        request.hasAfter() ? seen : saturated(request.getFromSequence()) - 1);
+                Math.max(
+                        request.hasAfter() ? start.sequenceIn(ofKey.owner()) : -1,
+                        visibleSequence(
+                                request.getConsistency(),
+                                "visible",
+                                request.getVisible(),
+                                ofKey.owner()));
+        PartitionCursor cursor =
+                PartitionCursor.of(
+                        start.partition(),
+                        new Search(
+                                request.getPartitionKey(),
+                                QueryParser.parse(request.getFilter()),
+                                start.sequence()));
         return plan(
-                PartitionCursor.of(partition, search),
-                Math.max(seen, visible),
+                ReadPlan.Scope.KEY,
+                new ReadPlan.Part(cursor, following(cursor, ofKey.all()), ofKey.owner(), visible),
                 limit(request.hasLimit(), request.getLimit()),
                 request.getConsistency(),
                 request.getFilter());
     }
 
-    private ReadPlan planAfter(
-            Partition partition,
-            @Nullable StreamKey stream,
-            Position startAfter,
-            long visible,
-            long limit,
-            Consistency consistency,
-            Filter filter) {
-        long start = sequence("start_after", startAfter, partition);
-        return plan(
-                PartitionCursor.after(partition, stream, start),
-                Math.max(visible, start),
-                limit,
-                consistency,
-                filter);
+    /// The place after which a reader of a stream or key begins.
+    private record Start(Partition partition, long sequence) {
+        long sequenceIn(Partition other) {
+            return other == partition ? sequence : -1;
+        }
+    }
+
+    /// {@return the place of a position in the newest partition of the key that it names or
+    /// implies}
+    private Start startAfter(String field, Position position, KeyPartitions ofKey) {
+        SortedMap<PartitionId, Long> sequences = sequences(field, position, ofKey.all());
+        Partition newest =
+                ofKey.all().reversed().stream()
+                        .filter(each -> sequences.containsKey(each.id()))
+                        .findFirst()
+                        .orElse(ofKey.all().getFirst());
+        long sequence = sequences.getOrDefault(newest.id(), -1L);
+        long last = newest.published().lastSequence();
+        if (newest != ofKey.owner() && sequence > last) {
+            throw new RefusedException(ReadRefusals.beyondEnd(newest.id(), sequence, last));
+        }
+        return new Start(newest, sequence);
+    }
+
+    /// {@return the place before an offset, which counts through all partitions of the key}
+    private static Start startAt(long offset, KeyPartitions ofKey) {
+        long left = saturated(offset);
+        for (Partition ancestor : ofKey.ancestors()) {
+            long length = ancestor.published().lastVisibleSequence() + 1;
+            if (left < length) {
+                return new Start(ancestor, left - 1);
+            }
+            left -= length;
+        }
+        return new Start(ofKey.owner(), left - 1);
+    }
+
+    private static List<Partition> following(PartitionCursor cursor, List<Partition> inOrder) {
+        return inOrder.subList(inOrder.indexOf(cursor.partition()) + 1, inOrder.size());
     }
 
     private static ReadPlan plan(
-            PartitionCursor cursor,
-            long visible,
+            ReadPlan.Scope scope,
+            ReadPlan.Part part,
             long limit,
             Consistency consistency,
             Filter filter) {
         return new ReadPlan(
-                List.of(new ReadPlan.Part(cursor, visible)),
+                scope,
+                List.of(part),
                 limit,
                 consistency == Consistency.LINEARIZABLE,
                 EventFilter.of(filter));
@@ -175,51 +212,67 @@ final class ReadPlanner {
                             Math.max(start, visible.getOrDefault(partition.id(), -1L))));
         }
         return new ReadPlan(
+                scope(request.getPartitionsList()),
                 parts,
                 limit(request.hasLimit(), request.getLimit()),
                 request.getConsistency() == Consistency.LINEARIZABLE,
                 EventFilter.of(request.getFilter()));
     }
 
+    private static ReadPlan.Scope scope(List<Integer> partitions) {
+        return partitions.isEmpty() ? ReadPlan.Scope.ALL : ReadPlan.Scope.SOME;
+    }
+
     SubscriptionPlan plan(SubscribeRequest request) {
         return switch (request.getSourceCase()) {
-            case STREAM -> planOne(subscribed(request.getStream()));
-            case PARTITION -> planOne(subscribed(request.getPartition()));
-            case KEY -> planOne(subscribed(request.getKey(), request.getFilter()));
-            case ALL -> planAll(request.getAll());
+            case STREAM -> plan(ReadPlan.Scope.KEY, List.of(subscribed(request.getStream())));
+            case PARTITION ->
+                    plan(ReadPlan.Scope.PARTITION, List.of(subscribed(request.getPartition())));
+            case KEY ->
+                    plan(
+                            ReadPlan.Scope.KEY,
+                            List.of(subscribed(request.getKey(), request.getFilter())));
+            case ALL ->
+                    plan(scope(request.getAll().getPartitionsList()), subscribed(request.getAll()));
             case SOURCE_NOT_SET -> throw invalid("source", "set stream, key, partition or all");
         };
     }
 
-    private SubscriptionPlan planOne(SubscribedPartition partition) {
-        return new SubscriptionPlan(partitions.get().clusterId(), List.of(partition));
+    private SubscriptionPlan plan(ReadPlan.Scope scope, List<SubscribedPartition> subscribed) {
+        return new SubscriptionPlan(partitions.get(), this::requireReadable, scope, subscribed);
     }
 
-    private SubscriptionPlan planAll(SubscribeRequest.AllSource source) {
+    private List<SubscribedPartition> subscribed(SubscribeRequest.AllSource source) {
         Collection<Partition> selected = localPartitions(source.getPartitionsList());
         SortedMap<PartitionId, Long> after = sequences("all.after", source.getAfter(), selected);
-        List<SubscribedPartition> subscribed = new ArrayList<>();
-        for (Partition partition : selected) {
-            subscribed.add(
-                    source.hasEnd()
-                            ? SubscribedPartition.atEnd(partition, null)
-                            : SubscribedPartition.after(
-                                    partition, null, after.getOrDefault(partition.id(), -1L)));
+        if (source.hasEnd()) {
+            // The rest of a parent must not be followed by a gap in its child.
+            selected.stream()
+                    .flatMap(each -> each.ancestors().stream())
+                    .filter(Set.copyOf(selected)::contains)
+                    .forEach(ReadPlanner::lastSequenceOfEnded);
         }
-        return new SubscriptionPlan(partitions.get().clusterId(), subscribed);
+        return selected.stream()
+                .map(partition ->
+                        source.hasEnd()
+                                ? SubscribedPartition.atEnd(partition, null)
+                                : SubscribedPartition.after(
+                                        partition, null, after.getOrDefault(partition.id(), -1L)))
+                .toList();
     }
 
     private SubscribedPartition subscribed(SubscribeRequest.StreamSource source) {
         StreamKey key = streamKey(source.getStream(), source.getPartitionKey());
-        Partition partition = requireLocal(partitionOfKey(key.partitionKey()));
+        KeyPartitions ofKey = localPartitionsOfKey(key.partitionKey());
         return switch (source.getFromCase()) {
-            case END -> SubscribedPartition.atEnd(partition, key);
-            case AFTER ->
-                    SubscribedPartition.after(
-                            partition, key, sequence("stream.after", source.getAfter(), partition));
+            case END -> SubscribedPartition.atEnd(ofKey.owner(), key);
+            case AFTER -> {
+                Start start = startAfter("stream.after", source.getAfter(), ofKey);
+                yield SubscribedPartition.after(start.partition(), key, start.sequence());
+            }
             case FROM_VERSION, FROM_NOT_SET ->
                     SubscribedPartition.fromVersion(
-                            partition, key, saturated(source.getFromVersion()));
+                            ofKey.all().getFirst(), key, saturated(source.getFromVersion()));
         };
     }
 
@@ -239,21 +292,24 @@ final class ReadPlanner {
     }
 
     private SubscribedPartition subscribed(SubscribeRequest.KeySource source, Filter filter) {
-        Partition partition = localPartitionOfKey(source.getPartitionKey());
-        long after =
+        KeyPartitions ofKey = localPartitionsOfKey(source.getPartitionKey());
+        Start start =
                 switch (source.getFromCase()) {
-                    case END -> partition.published().lastSequence();
-                    case AFTER -> sequence("key.after", source.getAfter(), partition);
-                    case FROM_SEQUENCE, FROM_NOT_SET -> saturated(source.getFromSequence()) - 1;
+                    case END ->
+                            new Start(
+                                    ofKey.owner(), ofKey.owner().published().lastVisibleSequence());
+                    case AFTER -> startAfter("key.after", source.getAfter(), ofKey);
+                    case FROM_SEQUENCE, FROM_NOT_SET -> startAt(source.getFromSequence(), ofKey);
                 };
         return SubscribedPartition.of(
-                partition, new Search(source.getPartitionKey(), QueryParser.parse(filter), after));
+                start.partition(),
+                new Search(source.getPartitionKey(), QueryParser.parse(filter), start.sequence()));
     }
 
     /// {@return the sequence that a position has in each of the given partitions}
     ///
     /// Other partitions of the position are ignored, so that a client can send one position to all
-    /// nodes when it splits a read among them.
+    /// nodes when it splits a read among them. But a child implies the ends of its ancestors (E11).
     ///
     /// @param field the request field of the position, for error messages
     /// @throws RefusedException if the position belongs to another cluster or history
@@ -263,9 +319,13 @@ final class ReadPlanner {
         Set<Partition> relevant = new HashSet<>(selected);
         SortedMap<PartitionId, Long> sequences = new TreeMap<>();
         for (PartitionPosition each : position.getPartitionsList()) {
-            Partition partition = partition(each.getPartition());
-            if (!relevant.contains(partition)) {
+            Partition partition = partitionOf(each, original != null);
+            List<Partition> implied =
+                    partition.ancestors().stream().filter(relevant::contains).toList();
+            if (!relevant.contains(partition) && implied.isEmpty()) {
                 continue;
+            } else if (!partition.hasBegun()) {
+                throw new RefusedException(ReadRefusals.notBegun(partition.id()));
             }
             if (original == null) {
                 requireSameHistory(partition, each);
@@ -275,9 +335,39 @@ final class ReadPlanner {
             if (each.getSequence() < -1) {
                 throw invalid(field + ".partitions.sequence", "is below -1");
             }
-            sequences.put(partition.id(), each.getSequence());
+            if (relevant.contains(partition)) {
+                sequences.merge(partition.id(), each.getSequence(), Math::max);
+            }
+            implied.forEach(ancestor ->
+                    sequences.merge(ancestor.id(), lastSequenceOfEnded(ancestor), Math::max));
         }
         return sequences;
+    }
+
+    /// @param isOfOriginal whether the position is of the cluster from which this one was restored
+    private Partition partitionOf(PartitionPosition position, boolean isOfOriginal) {
+        PartitionId id = new PartitionId(position.getPartition());
+        PartitionTable table = partitions.get();
+        Partition partition = table.get(id);
+        if (partition != null) {
+            return partition;
+        } else if (isOfOriginal) {
+            throw new RefusedException(ReadRefusals.afterRestore(id, -1));
+        }
+        boolean isOnlyNode =
+                table.all().stream().flatMap(each -> each.replicas().stream()).distinct().count()
+                        <= 1;
+        // A valid checkpoint must not end a subscription at a node that has missed a split.
+        throw new RefusedException(
+                isOnlyNode || id.isSystem() ? ReadRefusals.unknown(id) : ReadRefusals.notBegun(id));
+    }
+
+    private static long lastSequenceOfEnded(Partition parent) {
+        PartitionEnd end = parent.published().end();
+        if (end == null) {
+            throw new RefusedException(ReadRefusals.unreadable(parent.id()));
+        }
+        return end.lastSequence();
     }
 
     private long sequence(String field, Position position, Partition partition) {
@@ -296,7 +386,12 @@ final class ReadPlanner {
         if (given.equals(own)) {
             return null;
         }
-        List<Partition> served = selected.stream().filter(Partition::servesReads).toList();
+        // Children have no origin if they were split off after the restore.
+        List<Partition> served =
+                selected.stream()
+                        .flatMap(each -> Stream.concat(Stream.of(each), each.ancestors().stream()))
+                        .filter(each -> each.parents().isEmpty() && each.servesReads())
+                        .toList();
         if (served.isEmpty()) {
             throw new RefusedException(ReadRefusals.otherCluster(own, given));
         }
@@ -325,9 +420,14 @@ final class ReadPlanner {
             Partition partition, UUID original, PartitionPosition position) {
         PartitionView state = partition.published();
         Origin origin = state.origin();
-        if (origin == null) {
-            // The partition is not served here.
+        if (origin == null && !partition.servesReads()) {
             return;
+        } else if (origin == null) {
+            // The child of the original cluster was not restored, and this one only has its number.
+            throw new RefusedException(
+                    state.readable()
+                            ? ReadRefusals.afterRestore(partition.id(), -1)
+                            : ReadRefusals.unreadable(partition.id()));
         }
         long shared =
                 Math.min(
@@ -381,15 +481,22 @@ final class ReadPlanner {
         return partition;
     }
 
-    Partition localPartitionOfKey(String partitionKey) {
+    KeyPartitions localPartitionsOfKey(String partitionKey) {
         if (partitionKey.isEmpty()) {
             throw invalid("partition_key", "is empty");
         }
-        return requireLocal(partitionOfKey(partitionKey));
+        KeyPartitions ofKey =
+                new KeyPartitions(partitions.get().allOfSlot(Slots.slotOf(partitionKey)));
+        requireLocal(ofKey.owner());
+        for (Partition ancestor : ofKey.ancestors()) {
+            lastSequenceOfEnded(requireReadable(ancestor));
+        }
+        return ofKey;
     }
 
-    Partition partitionOfKey(String partitionKey) {
-        return partitions.get().ofKey(partitionKey);
+    private Partition requireReadable(Partition partition) {
+        CallReadIndexes.readable(requireLocal(partition));
+        return partition;
     }
 
     /// {@return the partitions with the given numbers, sorted and without duplicates; all
@@ -416,7 +523,9 @@ final class ReadPlanner {
     ///
     /// @throws RefusedException if this node has no replica of it, or if it is being restored
     Partition requireLocal(Partition partition) {
-        if (!partition.servesReads()) {
+        if (!partition.hasBegun()) {
+            throw new RefusedException(ReadRefusals.planned(partition.id()));
+        } else if (!partition.servesReads()) {
             throw new RefusedException(
                     ReadRefusals.notReplica(partition.id(), partition.replicas(), addresses));
         } else if (partition.published().isRestoring()) {

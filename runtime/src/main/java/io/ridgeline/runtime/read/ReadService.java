@@ -9,6 +9,7 @@ import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.ReportProgressRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.engine.Lineage;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -90,7 +91,7 @@ public final class ReadService implements AutoCloseable {
     }
 
     /// Adds a partition, so that subscriptions are notified of its new events. Called before its
-    /// shard starts.
+    /// shard serves it.
     public void addPartition(Partition partition) {
         SubscriptionNotifier notifier = new SubscriptionNotifier(partition, executor);
         notifiers.put(partition.id(), notifier);
@@ -209,6 +210,10 @@ public final class ReadService implements AutoCloseable {
         return unreadResponses;
     }
 
+    Lineage lineage() {
+        return requirePartitions().lineage();
+    }
+
     int pageBytes() {
         return settings.pageBytes();
     }
@@ -227,9 +232,12 @@ public final class ReadService implements AutoCloseable {
         if (stopping) {
             call.end(Refusal.stopping());
         }
-        for (SubscribedPartition each : plan.partitions()) {
-            notifier(each).add(each.stream(), call);
-        }
+        plan.partitions().forEach(each -> watch(call, each));
+    }
+
+    /// Notifies a subscription of the new events of a further partition, until it is closed.
+    void watch(SubscribeCall call, SubscribedPartition partition) {
+        notifier(partition).add(partition.stream(), call);
     }
 
     /// Closes a subscription, if it was opened.

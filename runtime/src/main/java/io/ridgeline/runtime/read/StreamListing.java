@@ -4,7 +4,6 @@ import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.StreamSummary;
 import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.query.TrimmedEvents;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -13,22 +12,29 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Collects one page of the list of streams.
 ///
 /// Storage plugins need not index the names of streams, so this searches the confirmed logs for
 /// events with version 0, and looks up the last event of each stream that matches. A page token is
 /// the partition and the sequence to continue at, which are the same on all replicas.
+///
+/// A stream is listed with the partition that has it now, although its first event may be in an
+/// ancestor. While an ancestor is searched, the token ends with its number.
 public final class StreamListing {
     private static final int LIMIT_DEFAULT = 100;
     private static final int LIMIT_MAX = 1_000;
@@ -40,7 +46,8 @@ public final class StreamListing {
     /// Ends a page on slow storage before its client gives up.
     private static final long PAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private static final Pattern TOKEN = Pattern.compile("([0-9]{1,9}):([0-9]{1,18})");
+    private static final Pattern TOKEN =
+            Pattern.compile("([0-9]{1,9}):([0-9]{1,18})(?::([0-9]{1,9}))?");
 
     private final ListStreamsRequest request;
     private final CallAccess access;
@@ -80,34 +87,58 @@ public final class StreamListing {
                             "is not that of a response; leave it empty for the first page"));
         }
         int first = Integer.parseInt(token.group(1));
+        int firstSearched = token.group(3) == null ? first : Integer.parseInt(token.group(3));
         boolean isFirst = true;
-        for (Partition partition : partitions.all()) {
-            if (partition.id().value() < first) {
+        for (Partition owner : partitions.all()) {
+            int number = owner.id().value();
+            if (number < first || !owner.children().isEmpty()) {
                 continue;
             }
-            boolean isReadable = partition.servesReads() && partition.published().readable();
-            if (isFirst && !isReadable) {
-                throw new RefusedException(
-                        partition.servesReads()
-                                ? ReadRefusals.unreadable(partition.id())
-                                : ReadRefusals.notReplica(
-                                        partition.id(), partition.replicas(), addresses));
+            for (Partition searched : withAncestors(owner)) {
+                int searchedNumber = searched.id().value();
+                if (number == first && searchedNumber < firstSearched) {
+                    continue;
+                }
+                boolean isReadable =
+                        owner.servesReads()
+                                && owner.published().readable()
+                                && searched.published().readable();
+                if (isFirst && !isReadable) {
+                    throw new RefusedException(
+                            owner.servesReads()
+                                    ? ReadRefusals.unreadable(owner.id())
+                                    : ReadRefusals.notReplica(
+                                            owner.id(), owner.replicas(), addresses));
+                }
+                long from =
+                        number == first && searchedNumber == firstSearched
+                                ? Long.parseLong(token.group(2))
+                                : 0;
+                OptionalLong next =
+                        isReadable ? search(partitions, owner, searched, from) : OptionalLong.of(0);
+                if (next.isPresent()) {
+                    return page.setNextPageToken(
+                                    number
+                                            + ":"
+                                            + next.getAsLong()
+                                            + (searched == owner ? "" : ":" + searchedNumber))
+                            .build();
+                }
+                isFirst = false;
             }
-            OptionalLong next =
-                    isReadable
-                            ? search(partition, isFirst ? Long.parseLong(token.group(2)) : 0)
-                            : OptionalLong.of(0);
-            if (next.isPresent()) {
-                return page.setNextPageToken(partition.id().value() + ":" + next.getAsLong())
-                        .build();
-            }
-            isFirst = false;
         }
         return page.build();
     }
 
+    private static List<Partition> withAncestors(Partition partition) {
+        return Stream.concat(partition.ancestors().stream(), Stream.of(partition))
+                .sorted(Comparator.comparing(Partition::id))
+                .toList();
+    }
+
     /// {@return the sequence at which the next page begins; empty at the end of the partition}
-    private OptionalLong search(Partition partition, long fromSequence) {
+    private OptionalLong search(
+            PartitionTable partitions, Partition owner, Partition partition, long fromSequence) {
         PartitionView confirmed = partition.published();
         long lastIndex = confirmed.watermark().index();
         long next = fromSequence;
@@ -124,14 +155,19 @@ public final class StreamListing {
                             && event.sequence() >= next
                             && event.stream().startsWith(request.getPrefix())
                             && access.canSee(event)) {
+                        List<Partition> ofKey =
+                                partitions.allOfSlot(Slots.slotOf(transaction.partitionKey()));
+                        if (!ofKey.contains(owner)) {
+                            continue;
+                        }
                         if (page.getStreamsCount() == limit) {
                             return OptionalLong.of(event.sequence());
                         }
                         page.addStreams(
                                 summary(
-                                        partition,
-                                        transaction.streams().get(event.streamPlace()),
-                                        lastIndex));
+                                        new KeyPartitions(
+                                                ofKey.subList(0, ofKey.indexOf(owner) + 1)),
+                                        transaction.streams().get(event.streamPlace())));
                         if (hasWorkedEnough()) {
                             return OptionalLong.of(event.sequence() + 1);
                         }
@@ -150,20 +186,29 @@ public final class StreamListing {
         return workBytes >= PAGE_WORK_BYTES || System.nanoTime() - startNanos >= PAGE_NANOS;
     }
 
-    private StreamSummary.Builder summary(Partition partition, StreamKey stream, long lastIndex) {
-        Entry last =
-                requireAny(
-                                partition.reader().stream(
-                                        stream, Long.MAX_VALUE, Direction.BACKWARD, lastIndex, 1),
-                                partition)
-                        .getFirst();
+    private StreamSummary.Builder summary(KeyPartitions ofKey, StreamKey stream) {
+        Partition partition = ofKey.owner();
+        long lastIndex = partition.published().watermark().index();
+        List<Entry> found = List.of();
+        for (Iterator<Partition> newest = ofKey.all().reversed().iterator();
+                found.isEmpty() && newest.hasNext(); ) {
+            Partition each = newest.next();
+            found =
+                    each.reader().stream(
+                            stream,
+                            Long.MAX_VALUE,
+                            Direction.BACKWARD,
+                            ofKey.lastIndex(each, lastIndex),
+                            1);
+        }
+        Entry last = requireAny(found, partition).getFirst();
         workBytes += last.lengthBytes();
         StreamSummary.Builder summary =
                 StreamSummary.newBuilder()
                         .setStream(stream.stream())
                         .setPartitionKey(stream.partitionKey())
                         .setPartition(partition.id().value());
-        long trimmed = TrimmedEvents.of(stream, partition.reader(), lastIndex).firstVersion(stream);
+        long trimmed = ofKey.firstVersion(stream, lastIndex);
         int place = last.transaction().streams().indexOf(stream);
         Events event = last.transaction().events();
         while (event.next()) {

@@ -3,19 +3,18 @@ package io.ridgeline.runtime.read;
 import io.grpc.ServerCall;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Filter;
-import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.engine.EngineEvent.Transfer.Step;
-import io.ridgeline.engine.PartitionView;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
-import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import java.util.List;
 import java.util.Objects;
@@ -106,23 +105,49 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
                 return Step.WAIT;
             }
         }
+        advance(current);
         boolean any = readPage(current);
+        any |= advance(current);
         if (checkpointDue) {
             checkpointDue = false;
             sendCheckpoint(current);
         }
-        if (!caughtUpSent
-                && current.partitions().stream().allMatch(SubscribedPartition::isCaughtUp)) {
+        sendCaughtUpOnce(current);
+        if (current.isDone()) {
+            return Step.DONE;
+        }
+        return any ? Step.MORE : Step.WAIT;
+    }
+
+    /// Moves on from the partitions that were read to their end.
+    ///
+    /// @return whether there are other partitions to read than before
+    private boolean advance(SubscriptionPlan current) {
+        int before = current.partitions().size();
+        List<SubscribeFrame.PartitionEnded> ends =
+                current.advance(child -> reads.watch(this, child));
+        if (!ends.isEmpty()) {
+            sendCheckpoint(current);
+            if (current.scope() == ReadPlan.Scope.PARTITION) {
+                // Its client stops at the end.
+                sendCaughtUpOnce(current);
+            }
+            ends.forEach(end -> send(SubscribeFrame.newBuilder().setPartitionEnded(end).build()));
+        }
+        return !ends.isEmpty() || current.partitions().size() > before;
+    }
+
+    private void sendCaughtUpOnce(SubscriptionPlan current) {
+        if (!caughtUpSent && current.isCaughtUp()) {
             caughtUpSent = true;
             eventsSinceCheckpoint = 0;
             SubscribeFrame.CaughtUp caughtUp =
                     SubscribeFrame.CaughtUp.newBuilder()
-                            .setAfterGap(isAfterGap(current))
-                            .setPosition(position(current))
+                            .setAfterGap(current.isAfterGap())
+                            .setPosition(current.reportPosition())
                             .build();
             send(SubscribeFrame.newBuilder().setCaughtUp(caughtUp).build());
         }
-        return any ? Step.MORE : Step.WAIT;
     }
 
     /// @return null while the coordinator has not answered yet whether the start exists
@@ -155,16 +180,21 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
     private boolean startExists(SubscriptionPlan newPlan) {
         boolean exists = true;
         for (SubscribedPartition subscribed : newPlan.partitions()) {
-            Partition partition = subscribed.partition();
-            if (readIndexes.knows(partition)) {
-                subscribed.requireStartExists(readIndexes.of(partition));
-                continue;
-            }
-            PartitionView now = partition.published();
-            try {
-                subscribed.requireStartExists(
-                        new ReadIndex.UpTo(now.watermark().index(), now.lastSequence()));
-            } catch (RefusedException _) {
+            // A stream is subscribed to from its oldest partition on, but ends in its newest one.
+            KeyPartitions ofStream =
+                    subscribed.startVersion() > 0
+                            ? planner.localPartitionsOfKey(subscribed.cursor().partitionKey())
+                            : null;
+            Partition partition = ofStream == null ? subscribed.partition() : ofStream.owner();
+            boolean isLatest = readIndexes.knows(partition);
+            ReadIndex.UpTo end =
+                    isLatest ? readIndexes.of(partition) : ReadIndex.UpTo.of(partition.published());
+            Refusal beyondEnd = beyondEnd(subscribed, ofStream, end);
+            if (beyondEnd != null && isLatest) {
+                boolean mayBeInChild = end.end() != null && newPlan.scope() == ReadPlan.Scope.KEY;
+                throw new RefusedException(
+                        mayBeInChild ? ReadRefusals.awaitingChildren(partition.id()) : beyondEnd);
+            } else if (beyondEnd != null) {
                 exists = false;
                 readIndexes.requireLatest(partition, null, -1, reads.subscribeDeadlineNanos());
             }
@@ -172,9 +202,29 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
         return exists;
     }
 
+    /// {@return the error for a start beyond the end, where no client can have read; otherwise
+    /// null}
+    ///
+    /// @param ofStream set if the subscription starts at a version
+    private static @Nullable Refusal beyondEnd(
+            SubscribedPartition subscribed, @Nullable KeyPartitions ofStream, ReadIndex.UpTo end) {
+        StreamKey stream = subscribed.stream();
+        if (ofStream != null && stream != null) {
+            long next = ofStream.nextVersion(stream, end.index());
+            return subscribed.startVersion() > next
+                    ? ReadRefusals.beyondEnd(
+                            ofStream.owner().id(), stream.stream(), subscribed.startVersion(), next)
+                    : null;
+        }
+        return subscribed.readSequence() > end.lastSequence()
+                ? ReadRefusals.beyondEnd(
+                        subscribed.partition().id(), subscribed.readSequence(), end.lastSequence())
+                : null;
+    }
+
     /// Reads a page from the next partition that has events, in turn.
     private boolean readPage(SubscriptionPlan current) {
-        List<SubscribedPartition> all = current.partitions();
+        List<SubscribedPartition> all = current.active();
         for (int tried = 0; tried < all.size(); tried++) {
             int index = (nextPartition + tried) % all.size();
             if (readPage(all.get(index))) {
@@ -223,11 +273,11 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
 
     private void sendCheckpoint(SubscriptionPlan current) {
         eventsSinceCheckpoint = 0;
-        if (current.partitions().stream().anyMatch(SubscribedPartition::hasUnreportedProgress)) {
+        if (current.hasUnreportedProgress()) {
             SubscribeFrame.Checkpoint checkpoint =
                     SubscribeFrame.Checkpoint.newBuilder()
-                            .setAfterGap(isAfterGap(current))
-                            .setPosition(position(current))
+                            .setAfterGap(current.isAfterGap())
+                            .setPosition(current.reportPosition())
                             .build();
             send(SubscribeFrame.newBuilder().setCheckpoint(checkpoint).build());
         }
@@ -235,22 +285,6 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
 
     private void send(SubscribeFrame frame) {
         send(EncodedMessage.of(frame.toByteArray()));
-    }
-
-    private static boolean isAfterGap(SubscriptionPlan current) {
-        return current.partitions().stream()
-                .anyMatch(each -> each.stream() != null && each.cursor().isAfterGap());
-    }
-
-    private static Position position(SubscriptionPlan current) {
-
-        return Position.newBuilder()
-                .addAllPartitions(
-                        current.partitions().stream()
-                                .map(SubscribedPartition::reportPosition)
-                                .toList())
-                .setClusterId(Uuids.encode(current.clusterId()))
-                .build();
     }
 
     static Refusal tooMany(int max) {

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.read;
 
 import io.ridgeline.api.v1.PartitionPosition;
+import io.ridgeline.engine.PartitionEnd;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -59,7 +60,7 @@ final class SubscribedPartition {
     /// {@return a subscription to a stream that starts at a version}
     static SubscribedPartition fromVersion(Partition partition, StreamKey stream, long version) {
         PartitionCursor cursor = new PartitionCursor(partition, stream, Direction.FORWARD, version);
-        return new SubscribedPartition(cursor, partition.published().lastSequence(), -1);
+        return new SubscribedPartition(cursor, partition.published().lastVisibleSequence(), -1);
     }
 
     /// {@return a subscription that starts after a sequence of the partition}
@@ -68,14 +69,15 @@ final class SubscribedPartition {
     static SubscribedPartition after(
             Partition partition, @Nullable StreamKey stream, long sequence) {
         PartitionCursor cursor = PartitionCursor.after(partition, stream, sequence);
-        return new SubscribedPartition(cursor, partition.published().lastSequence(), sequence);
+        return new SubscribedPartition(
+                cursor, partition.published().lastVisibleSequence(), sequence);
     }
 
     /// {@return a subscription to new events only}
     ///
     /// @param stream null for the whole partition
     static SubscribedPartition atEnd(Partition partition, @Nullable StreamKey stream) {
-        long last = partition.published().lastSequence();
+        long last = partition.published().lastVisibleSequence();
         return new SubscribedPartition(PartitionCursor.after(partition, stream, last), last, last);
     }
 
@@ -83,8 +85,14 @@ final class SubscribedPartition {
     static SubscribedPartition of(Partition partition, Search search) {
         return new SubscribedPartition(
                 PartitionCursor.of(partition, search),
-                partition.published().lastSequence(),
+                partition.published().lastVisibleSequence(),
                 search.afterSequence());
+    }
+
+    /// {@return the same subscription to a stream or key from the beginning of a child}
+    SubscribedPartition continueIn(Partition child) {
+        return new SubscribedPartition(
+                cursor.continueIn(child), child.published().lastVisibleSequence(), -1);
     }
 
     PartitionCursor cursor() {
@@ -100,24 +108,15 @@ final class SubscribedPartition {
         return cursor.stream();
     }
 
-    /// Checks that the start lies within the log: a client cannot have read past the end.
-    ///
-    /// @throws RefusedException if it lies beyond the end
-    void requireStartExists(ReadIndex.UpTo readIndex) {
-        Partition partition = cursor.partition();
-        if (readSequence > readIndex.lastSequence()) {
-            throw new RefusedException(
-                    ReadRefusals.beyondEnd(partition.id(), readSequence, readIndex.lastSequence()));
-        }
-        StreamKey stream = cursor.stream();
-        long version = cursor.next();
-        if (stream != null && version > 0) {
-            long next = new StreamVersionLookup(stream).nextVersion(partition, readIndex.index());
-            if (version > next) {
-                throw new RefusedException(
-                        ReadRefusals.beyondEnd(partition.id(), stream.stream(), version, next));
-            }
-        }
+    /// {@return the version at which a subscription to a stream started; 0 for other starts}
+    long startVersion() {
+        return stream() == null ? 0 : firstVersion;
+    }
+
+    /// {@return the end of the partition, once everything up to it has been read; otherwise null}
+    @Nullable PartitionEnd reachedEnd() {
+        PartitionEnd end = partition().published().end();
+        return end != null && readSequence >= end.lastSequence() ? end : null;
     }
 
     /// {@return whether the partition may have events that were not read yet}
@@ -129,7 +128,7 @@ final class SubscribedPartition {
         if (!published.readable()) {
             throw new RefusedException(ReadRefusals.unreadable(cursor.partition().id()));
         }
-        return readSequence < published.lastSequence() || !isAtEnd;
+        return readSequence < published.lastVisibleSequence() || !isAtEnd;
     }
 
     /// Reads about a page of events.
@@ -139,14 +138,11 @@ final class SubscribedPartition {
     boolean read(int pageBytes, EventSink sink) {
         PartitionView published = cursor.partition().published();
         long before = cursor.next();
-        boolean any =
-                cursor.read(
-                        new ReadIndex.UpTo(published.watermark().index(), published.lastSequence()),
-                        pageBytes,
-                        sink);
+        boolean any = cursor.read(ReadIndex.UpTo.of(published), pageBytes, sink);
         if (!any || cursor.next() == before) {
-            // Nothing is left below the watermark.
-            readSequence = Math.max(readSequence, published.lastSequence());
+            // Nothing is left below the watermark, unless the log was just deleted for a rebuild.
+            CallReadIndexes.readable(partition());
+            readSequence = Math.max(readSequence, published.lastVisibleSequence());
             isAtEnd = true;
             return false;
         }
@@ -202,7 +198,7 @@ final class SubscribedPartition {
         long taken = takenSequence();
         StreamKey stream = stream();
         if (stream == null) {
-            return new Backlog(Math.max(0, now.lastSequence() - taken), taken + 1);
+            return new Backlog(Math.max(0, now.lastVisibleSequence() - taken), taken + 1);
         } else if (!isBlocked && taken >= sentSequence) {
             return Backlog.NONE;
         }

@@ -117,8 +117,16 @@ public final class SubscriberProgress {
         Map<Integer, Long> sequences = new HashMap<>();
         position.getPartitionsList()
                 .forEach(each -> sequences.put(each.getPartition(), each.getSequence()));
-        partitions.forEach(
-                each -> each.onTaken(sequences.getOrDefault(each.partition().id().value(), -1L)));
+        for (SubscribedPartition each : partitions) {
+            // A client may leave out the partitions that a child in its position implies.
+            boolean isImplied =
+                    each.partition().children().stream()
+                            .anyMatch(child -> sequences.containsKey(child.id().value()));
+            each.onTaken(
+                    isImplied
+                            ? each.partition().published().lastVisibleSequence()
+                            : sequences.getOrDefault(each.partition().id().value(), -1L));
+        }
     }
 
     /// Measures the lag. May block on the disk.

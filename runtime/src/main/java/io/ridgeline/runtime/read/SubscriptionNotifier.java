@@ -89,6 +89,7 @@ final class SubscriptionNotifier implements Partition.Listener {
             return;
         }
         if (lastIndex - notifiedIndex > SCANNED_ENTRIES_MAX
+                || partition.published().end() != null
                 || !partition.servesReads()
                 || !partition.published().readable()) {
             wakeAllStreams();

@@ -116,6 +116,33 @@ public final class ReadRefusals {
                 Map.of("partition", partition.toString()));
     }
 
+    /// {@return the error for a read that needs the children of a partition before they have begun}
+    public static Refusal awaitingChildren(PartitionId parent) {
+        return Refusal.of(
+                ErrorCode.NOT_READY,
+                "partition %s has ended, and its children have not begun on this node; try again, or see 'ridgeline layout'"
+                        .formatted(parent),
+                Map.of("partition", parent.toString()));
+    }
+
+    /// {@return the error for a child whose parents have not ended}
+    public static Refusal planned(PartitionId child) {
+        return Refusal.of(
+                ErrorCode.NOT_READY,
+                "partition %s is planned, and has not begun on this node; try again, or see 'ridgeline layout'"
+                        .formatted(child),
+                Map.of("partition", child.toString()));
+    }
+
+    /// {@return the error for a position in a partition that this node may not have heard of yet}
+    public static Refusal notBegun(PartitionId partition) {
+        return Refusal.of(
+                ErrorCode.NOT_READY,
+                "the position names partition %s, which this node does not know; after a split or merge, try again or ask another node, and otherwise check the position"
+                        .formatted(partition),
+                Map.of("partition", partition.toString()));
+    }
+
     /// {@return the error for a position beyond the end of its partition}
     ///
     /// @param sequence the sequence in the position

@@ -125,6 +125,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
                             SortedMap<PartitionId, io.ridgeline.engine.PartitionStatus> all =
                                     new TreeMap<>();
                             buckets.forEach(each -> all.putAll(each.join()));
+                            all.values().removeIf(io.ridgeline.engine.PartitionStatus::planned);
                             observer.onNext(response(running, all));
                             observer.onCompleted();
                         });

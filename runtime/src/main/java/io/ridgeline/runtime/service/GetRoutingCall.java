@@ -63,7 +63,11 @@ final class GetRoutingCall extends ServerCall.Listener<GetRoutingRequest> {
             response.addReplicas(
                     PartitionReplicas.newBuilder()
                             .setPartition(partition.id().value())
-                            .addAllNodes(partition.replicas().stream().map(NodeId::name).toList()));
+                            .addAllNodes(partition.replicas().stream().map(NodeId::name).toList())
+                            .addAllParents(
+                                    partition.parents().stream()
+                                            .map(parent -> parent.id().value())
+                                            .toList()));
             nodes.addAll(partition.replicas());
         }
         for (NodeId each : nodes) {

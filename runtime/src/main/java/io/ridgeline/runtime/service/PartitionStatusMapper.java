@@ -5,6 +5,7 @@ import io.ridgeline.api.v1.LogEnd;
 import io.ridgeline.api.v1.LogStatus;
 import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.api.v1.ReplicaProgress;
+import io.ridgeline.engine.PartitionEnd;
 import io.ridgeline.engine.PartitionStatus.Degradation;
 import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
 import io.ridgeline.engine.QuorumInUse;
@@ -44,6 +45,10 @@ final class PartitionStatusMapper {
             }
         }
         status.forks().forEach(fork -> message.addForks(fork(fork)));
+        PartitionEnd end = status.end();
+        if (end != null) {
+            end.children().forEach(child -> message.addChildren(child.value()));
+        }
         return message.build();
     }
 

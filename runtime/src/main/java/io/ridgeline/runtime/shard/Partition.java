@@ -5,12 +5,15 @@ import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.QuorumInUse;
 import io.ridgeline.engine.Role;
 import io.ridgeline.engine.SkippedEvents;
+import io.ridgeline.engine.SlotSet;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.StorageException;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,13 @@ public final class Partition {
 
     private final PartitionId id;
     private final ShardLoop loop;
+    private final List<Partition> parents;
+
+    /// Null unless the partition is a child.
+    private final @Nullable SlotSet slots;
+
+    private volatile List<Partition> children = List.of();
+    private volatile boolean hasBegun;
     private volatile List<NodeId> replicas;
     private volatile @Nullable LogReader reader;
     private volatile boolean isLearner;
@@ -51,13 +61,71 @@ public final class Partition {
                     SkippedEvents.NONE,
                     List.of(),
                     QuorumInUse.UNKNOWN,
+                    null,
                     null);
 
     Partition(PartitionId id, ShardLoop loop, List<NodeId> replicas, @Nullable LogReader reader) {
-        this.id = id;
-        this.loop = loop;
+        this(List.of(), id, null, loop);
         this.replicas = List.copyOf(replicas);
         this.reader = reader;
+        this.hasBegun = true;
+    }
+
+    private Partition(
+            List<Partition> parents, PartitionId id, @Nullable SlotSet slots, ShardLoop loop) {
+        this.parents = parents;
+        this.slots = slots;
+        this.id = id;
+        this.loop = loop;
+        this.replicas = List.of();
+    }
+
+    /// {@return a child that has not begun} Called on the shard's thread.
+    static Partition childOf(List<Partition> parents, PartitionId id, SlotSet slots) {
+        Partition child = new Partition(parents, id, slots, parents.getFirst().loop);
+        for (Partition parent : parents) {
+            parent.children = Stream.concat(parent.children.stream(), Stream.of(child)).toList();
+        }
+        return child;
+    }
+
+    /// {@return whether it owns its slots, or did so before its end; false while a child is
+    /// planned}
+    public boolean hasBegun() {
+        return hasBegun;
+    }
+
+    /// {@return the partitions whose keys it continues}
+    public List<Partition> parents() {
+        return parents;
+    }
+
+    /// {@return the children that have begun}
+    public List<Partition> children() {
+        List<Partition> all = children;
+        return all.isEmpty() ? all : all.stream().filter(Partition::hasBegun).toList();
+    }
+
+    /// {@return the child that continues a slot; null unless it has begun}
+    public @Nullable Partition childWith(int slot) {
+        List<Partition> all = children;
+        for (int i = 0; i < all.size(); i++) {
+            Partition child = all.get(i);
+            if (child.hasBegun && child.slots != null && child.slots.contains(slot)) {
+                return child;
+            }
+        }
+        return null;
+    }
+
+    /// {@return its parents, their parents, and so on}
+    public Set<Partition> ancestors() {
+        if (parents.isEmpty()) {
+            return Set.of();
+        }
+        Set<Partition> ancestors = new LinkedHashSet<>(parents);
+        parents.forEach(parent -> ancestors.addAll(parent.ancestors()));
+        return ancestors;
     }
 
     /// {@return the number of the partition}
@@ -87,9 +155,9 @@ public final class Partition {
     }
 
     /// {@return whether this node has a replica that is neither being built nor waiting for its
-    /// removal}
+    /// removal} The replica of a parent serves reads as soon as it has all events.
     public boolean servesReads() {
-        return isLocal() && !isLearner;
+        return isLocal() && (!isLearner || published.end() != null);
     }
 
     /// {@return whether this node has a replica}
@@ -135,6 +203,10 @@ public final class Partition {
 
     void onLockOverdue(KeyLock lock) {
         lockResolver.accept(lock);
+    }
+
+    void onBegun() {
+        hasBegun = true;
     }
 
     void onForwarded(NodeId to) {

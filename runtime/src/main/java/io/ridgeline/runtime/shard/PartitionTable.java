@@ -1,21 +1,28 @@
 package io.ridgeline.runtime.shard;
 
+import io.ridgeline.engine.Lineage;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Slots;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// All partitions of the cluster, and the mapping from partition keys to them.
+/// All partitions of the cluster, and the mapping from partition keys to them. It grows with splits
+/// and merges. Thread-safe.
 public final class PartitionTable {
     private final UUID clusterId;
-    private final SortedMap<PartitionId, Partition> partitions = new TreeMap<>();
+    private final SortedMap<PartitionId, Partition> partitions = new ConcurrentSkipListMap<>();
+
+    /// The first partition of each slot.
     private final Partition[] bySlot = new Partition[Slots.COUNT];
+
+    private volatile Lineage lineage = Lineage.NONE;
 
     /// @param clusterId the id of the cluster
     /// @param partitionOfSlot the mapping in the record of the cluster; must return only the given
@@ -45,15 +52,46 @@ public final class PartitionTable {
 
     /// {@return the partition of a key}
     public Partition ofKey(String partitionKey) {
-        return bySlot[Slots.slotOf(partitionKey)];
+        return ofSlot(Slots.slotOf(partitionKey));
     }
 
     /// {@return the partition that a slot belongs to}
     public Partition ofSlot(int slot) {
-        return bySlot[slot];
+        Partition owner = bySlot[slot];
+        for (Partition child = owner.childWith(slot);
+                child != null;
+                child = child.childWith(slot)) {
+            owner = child;
+        }
+        return owner;
     }
 
-    /// {@return the partition of clients with a number; null if there is none}
+    /// {@return the partitions that have had a slot, oldest first; the last one has it now}
+    public List<Partition> allOfSlot(int slot) {
+        List<Partition> owners = new ArrayList<>(1);
+        for (Partition owner = bySlot[slot]; owner != null; owner = owner.childWith(slot)) {
+            owners.add(owner);
+        }
+        return owners;
+    }
+
+    /// {@return the splits and merges, with all children of this table}
+    public Lineage lineage() {
+        return lineage;
+    }
+
+    /// Adds a child that a layout plans.
+    ///
+    /// @param containing the lineage of that layout
+    public synchronized void addChild(Partition child, Lineage containing) {
+        // Each bucket gets a layout at its own pace.
+        if (containing.containsAll(lineage)) {
+            lineage = containing;
+        }
+        partitions.put(child.id(), child);
+    }
+
+    /// {@return the partition of clients with a number, even a planned one; null if there is none}
     public @Nullable Partition get(PartitionId id) {
         return id.isSystem() ? null : partitions.get(id);
     }
@@ -63,14 +101,15 @@ public final class PartitionTable {
         return partitions.get(id);
     }
 
-    /// {@return all partitions of clients, sorted}
+    /// {@return all partitions of clients that have begun, sorted}
     public Collection<Partition> all() {
-        return Collections.unmodifiableCollection(
-                partitions.headMap(ClusterLayout.SYSTEM).values());
+        return partitions.headMap(ClusterLayout.SYSTEM).values().stream()
+                .filter(Partition::hasBegun)
+                .toList();
     }
 
-    /// {@return all partitions, sorted}
+    /// {@return all partitions that have begun, sorted}
     public Collection<Partition> allIncludingSystem() {
-        return Collections.unmodifiableCollection(partitions.values());
+        return partitions.values().stream().filter(Partition::hasBegun).toList();
     }
 }

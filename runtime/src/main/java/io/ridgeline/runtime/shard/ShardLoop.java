@@ -2,6 +2,7 @@ package io.ridgeline.runtime.shard;
 
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.KeyLock;
+import io.ridgeline.engine.Lineage;
 import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.Ports;
@@ -26,7 +27,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +63,7 @@ public final class ShardLoop implements Ports {
     private final Shard shard;
     private final Map<PartitionId, Partition> partitions = new TreeMap<>();
     private final List<Partition> published = new ArrayList<>();
+    private final List<Partition> begun = new ArrayList<>();
     private final List<Runnable> afterTurn = new ArrayList<>();
     private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -71,6 +75,7 @@ public final class ShardLoop implements Ports {
     // Names that end with `At` are times of System.nanoTime().
 
     private TurnTimes turnTimes = new TurnTimes();
+    private BiConsumer<Partition, Lineage> childListener = (_, _) -> {};
     private boolean storageFailed;
     private boolean maintenanceDue;
     private @Nullable ClusterLayout layout;
@@ -121,6 +126,11 @@ public final class ShardLoop implements Ports {
         return partitions.computeIfAbsent(id, key -> new Partition(key, this, replicas, null));
     }
 
+    /// Sets the receiver of the children that layouts add to this bucket. Called before the start.
+    public void setChildListener(BiConsumer<Partition, Lineage> only) {
+        childListener = only;
+    }
+
     /// Passes the saved layout to the shard, after all partitions were added.
     public void placeBeforeStart(ClusterLayout saved) {
         place(saved, System.nanoTime());
@@ -135,6 +145,7 @@ public final class ShardLoop implements Ports {
         if (next.isNewerThan(layout)) {
             layout = next;
             layoutVersion = Math.max(layoutVersion + 1, next.version());
+            addChildren(next.lineage());
         } else if (!next.equals(layout)) {
             return;
         }
@@ -142,7 +153,21 @@ public final class ShardLoop implements Ports {
         nodes.keySet().retainAll(partitions.keySet());
         partitions.forEach(
                 (id, partition) -> partition.place(next.nodesOf(id), shard.remoteCoordinator(id)));
-        shard.onLayout(layoutVersion, nodes, now);
+        shard.onLayout(layoutVersion, nodes, next.lineage(), now);
+    }
+
+    private void addChildren(Lineage lineage) {
+        for (PartitionId id : lineage.partitions()) {
+            List<Partition> parents =
+                    lineage.parentsOf(id).stream()
+                            .flatMap(parent -> Stream.ofNullable(partitions.get(parent)))
+                            .toList();
+            if (!parents.isEmpty() && !partitions.containsKey(id)) {
+                Partition child = Partition.childOf(parents, id, lineage.slotsOf(id));
+                partitions.put(id, child);
+                childListener.accept(child, lineage);
+            }
+        }
     }
 
     /// Lets this node take part in the first start of an added partition, see [Shard#found].
@@ -399,6 +424,12 @@ public final class ShardLoop implements Ports {
             published.forEach(this::onPublished);
             published.clear();
         }
+        if (!begun.isEmpty()) {
+            // Readers move on to a child as soon as it has begun, so its state comes first.
+            begun.forEach(Partition::onBegun);
+            begun.forEach(child -> child.parents().forEach(Partition::notifyListener));
+            begun.clear();
+        }
         if (!afterTurn.isEmpty()) {
             // These tasks add none, since the shard gives no answers while they run.
             for (int i = 0; i < afterTurn.size(); i++) {
@@ -535,6 +566,9 @@ public final class ShardLoop implements Ports {
             if (partition != null) {
                 partition.onLockOverdue(overdue.lock());
             }
+        } else if (event instanceof EngineEvent.Begun(PartitionId child)
+                && partitions.containsKey(child)) {
+            begun.add(partitions.get(child));
         } else if (event instanceof EngineEvent.ReplicaRemoved removed) {
             Partition partition = partitions.get(removed.partition());
             if (partition != null) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /// Verifies all replicas of this node again and again at a low rate, so that damage in data that
@@ -42,15 +43,12 @@ public final class Scrubber {
     /// Starts the work in the background.
     ///
     /// @param partitions all partitions, of which any may be local at some time
-    public void start(List<ShardLoop> loops, Collection<Partition> partitions) {
+    public void start(List<ShardLoop> loops, Supplier<Collection<Partition>> partitions) {
         for (ShardLoop loop : loops) {
             Thread.ofVirtual().name("ridgeline-known-damage").start(() -> repairKnownDamage(loop));
         }
         if (bytesPerSecond > 0) {
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("ridgeline-scrub")
-                    .start(() -> scrubAll(new ArrayList<>(partitions)));
+            Thread.ofPlatform().daemon().name("ridgeline-scrub").start(() -> scrubAll(partitions));
         }
     }
 
@@ -72,8 +70,9 @@ public final class Scrubber {
         }
     }
 
-    private void scrubAll(List<Partition> partitions) {
+    private void scrubAll(Supplier<Collection<Partition>> all) {
         while (sleep(pause.toNanos())) {
+            List<Partition> partitions = new ArrayList<>(all.get());
             // A node that restarts often still gets to every partition.
             Collections.shuffle(partitions);
             for (Partition partition : partitions) {

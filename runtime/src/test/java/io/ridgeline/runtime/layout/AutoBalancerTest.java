@@ -37,7 +37,7 @@ class AutoBalancerTest {
         start(3, Map.of());
         start(4, Map.of("spare", "true"));
         assertThat(next(THREE, 0)).contains(add("n3"));
-        assertThat(next(new LayoutPlanner(THREE, running, 3).plan(replace("n0", "n3")), 1))
+        assertThat(next(TestLayouts.planner(THREE, running, 3).plan(replace("n0", "n3")), 1))
                 .isEmpty();
     }
 

@@ -43,7 +43,7 @@ class BalancerProperties {
     }
 
     private static ClusterLayout plan(ClusterLayout layout, ChangeLayoutRequest change) {
-        return new LayoutPlanner(layout, members(12, _ -> "z0"), layout.replicas()).plan(change);
+        return TestLayouts.planner(layout, members(12, _ -> "z0"), layout.replicas()).plan(change);
     }
 
     private static SortedMap<PartitionId, List<NodeId>> ofClients(ClusterLayout layout) {

@@ -25,7 +25,7 @@ class LayoutPlannerTest {
     private final SortedMap<NodeId, Member> running = members(5, _ -> "");
 
     private ClusterLayout plan(ClusterLayout layout, ChangeLayoutRequest change) {
-        return new LayoutPlanner(layout, running, 3).plan(change);
+        return TestLayouts.planner(layout, running, 3).plan(change);
     }
 
     private void assertRefused(ChangeLayoutRequest change, String advice) {

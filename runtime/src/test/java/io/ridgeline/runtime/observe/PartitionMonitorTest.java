@@ -68,7 +68,9 @@ class PartitionMonitorTest {
                                 Degradation.NONE)),
                 "",
                 List.of(),
-                false);
+                false,
+                false,
+                null);
     }
 
     private List<String> findingsAfter(int seconds, LongFunction<PartitionStatus> statusAt) {

@@ -75,6 +75,7 @@ class PlaceholderSinkTest {
                         skipped,
                         List.of(),
                         QuorumInUse.UNKNOWN,
+                        null,
                         null));
     }
 

@@ -84,6 +84,7 @@ class ReadIndexesTest {
                         SkippedEvents.NONE,
                         List.of(),
                         QuorumInUse.UNKNOWN,
+                        null,
                         null));
     }
 
@@ -118,7 +119,7 @@ class ReadIndexesTest {
         coordinates(B);
         engine = _ -> READY;
 
-        assertThat(result(request(LONG))).isEqualTo(new ReadIndex.UpTo(9, 5));
+        assertThat(result(request(LONG))).isEqualTo(new ReadIndex.UpTo(9, 5, null));
         assertThat(requests).hasSize(1);
     }
 
@@ -141,7 +142,7 @@ class ReadIndexesTest {
         engine = _ -> READY;
         coordinates(C);
 
-        assertThat(result(reply)).isEqualTo(new ReadIndex.UpTo(9, 5));
+        assertThat(result(reply)).isEqualTo(new ReadIndex.UpTo(9, 5, null));
     }
 
     @Test
@@ -149,7 +150,7 @@ class ReadIndexesTest {
         coordinates(B);
         engine = _ -> requests.size() < 3 ? notCoordinator(B) : READY;
 
-        assertThat(result(request(LONG))).isEqualTo(new ReadIndex.UpTo(9, 5));
+        assertThat(result(request(LONG))).isEqualTo(new ReadIndex.UpTo(9, 5, null));
         assertThat(requests).hasSize(3);
     }
 
@@ -214,6 +215,6 @@ class ReadIndexesTest {
         assertThat(refusal(request(new Level.Session(0, 6), LONG)).code())
                 .isEqualTo(ErrorCode.HISTORY_MISMATCH);
         assertThat(result(request(new Level.Session(0, 5), LONG)))
-                .isEqualTo(new ReadIndex.UpTo(9, 5));
+                .isEqualTo(new ReadIndex.UpTo(9, 5, null));
     }
 }

@@ -144,7 +144,8 @@ class ReadPlannerTest {
                         SkippedEvents.NONE,
                         List.of(forks),
                         QuorumInUse.UNKNOWN,
-                        origin));
+                        origin,
+                        null));
         return partition;
     }
 

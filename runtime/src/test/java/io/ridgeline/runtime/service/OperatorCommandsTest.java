@@ -136,6 +136,7 @@ class OperatorCommandsTest {
                         SkippedEvents.NONE,
                         List.of(),
                         QuorumInUse.UNKNOWN,
+                        null,
                         null));
         loop.start();
         assertThat(codeOf(commands.execute(skip(1, 41)))).isEqualTo(ErrorCode.HISTORY_MISMATCH);

@@ -4,6 +4,7 @@ import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.engine.AdminCommand;
 import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.Limits;
+import io.ridgeline.engine.Lineage;
 import io.ridgeline.engine.MemoryShares;
 import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionView;
@@ -214,7 +215,7 @@ public final class SimCluster {
     private void tellLayout(SimNode node) {
         long version = layoutVersion;
         SortedMap<PartitionId, List<NodeId>> newest = placements;
-        node.submit((shard, now) -> shard.onLayout(version, newest, now));
+        node.submit((shard, now) -> shard.onLayout(version, newest, Lineage.NONE, now));
     }
 
     /// {@return an independent random generator for a component}
@@ -299,7 +300,7 @@ public final class SimCluster {
             return;
         }
         if (layoutVersion > 0) {
-            shard.onLayout(layoutVersion, placements, node.nowNanos());
+            shard.onLayout(layoutVersion, placements, Lineage.NONE, node.nowNanos());
         }
         node.startProcess(incarnation, shard);
         connections.onStarted(node);

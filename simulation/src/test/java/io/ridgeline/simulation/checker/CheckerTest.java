@@ -69,6 +69,7 @@ class CheckerTest {
                         SkippedEvents.NONE,
                         List.of(),
                         QuorumInUse.UNKNOWN,
+                        null,
                         null),
                 (_, at) -> prefixHashes[(int) at]);
     }

@@ -1,0 +1,165 @@
+package io.ridgeline.engine.log;
+
+import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.Lineage;
+import io.ridgeline.engine.SlotSet;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Slots;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EventLocation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Looks up stream versions, event ids and trims in a log, and then in the logs that had the
+/// partition key before it (E7). Unconfirmed entries are included.
+///
+/// The results are right only while the ancestry [is complete][#isComplete].
+public final class Ancestry {
+    private record Ancestor(ReplicaLog log, SlotSet slots) {}
+
+    private final ReplicaLog log;
+    private final List<ReplicaLog> ownLog;
+
+    /// The newest first.
+    private final List<Ancestor> ancestors = new ArrayList<>();
+
+    private boolean hasAllLogs = true;
+
+    Ancestry(ReplicaLog log) {
+        this.log = log;
+        this.ownLog = List.of(log);
+    }
+
+    /// Finds the logs of the ancestors again, after replicas were opened, stopped or removed.
+    ///
+    /// @param logs returns null for a partition without a running replica on this node
+    public void link(Lineage lineage, Function<PartitionId, @Nullable ReplicaLog> logs) {
+        ancestors.clear();
+        hasAllLogs = true;
+        for (PartitionId partition : lineage.ancestorsOf(log.partition()).reversed()) {
+            ReplicaLog found = logs.apply(partition);
+            if (found == null) {
+                hasAllLogs = false;
+            } else {
+                ancestors.add(new Ancestor(found, lineage.slotsOf(partition)));
+            }
+        }
+    }
+
+    /// {@return whether this node can read all ancestors up to their end} (E8)
+    public boolean isComplete() {
+        for (int i = 0; i < ancestors.size(); i++) {
+            ReplicaLog ancestor = ancestors.get(i).log;
+            if (ancestor.confirmedEnd() == null
+                    || !(ancestor.repair().isWhole() || ancestor.isSole())) {
+                return false;
+            }
+        }
+        return hasAllLogs;
+    }
+
+    /// {@return the logs that can have events of a key, the newest first}
+    public List<ReplicaLog> logsOf(String key) {
+        if (ancestors.isEmpty()) {
+            return ownLog;
+        }
+        int slot = Slots.slotOf(key);
+        List<ReplicaLog> logs = new ArrayList<>(ancestors.size() + 1);
+        logs.add(log);
+        for (Ancestor ancestor : ancestors) {
+            if (ancestor.slots.contains(slot)) {
+                logs.add(ancestor.log);
+            }
+        }
+        return logs;
+    }
+
+    /// Announces the lookups for a transaction.
+    public void prefetch(Transaction transaction) {
+        for (ReplicaLog each : logsOf(transaction.partitionKey())) {
+            each.storage().prefetch(transaction);
+        }
+    }
+
+    /// {@return the version of a stream's last event; −1 if it has none}
+    public long lastVersion(StreamKey stream) {
+        for (ReplicaLog each : logsOf(stream.partitionKey())) {
+            long version = each.storage().lastVersion(stream);
+            if (version >= 0) {
+                return version;
+            }
+        }
+        return -1;
+    }
+
+    /// {@return the version at which a transaction continues one of its streams} Each log counts
+    /// its trims by itself, because an ancestor gets further ones.
+    public long nextVersion(Transaction transaction, int place) {
+        StreamKey stream = transaction.streams().get(place);
+        return 1 + (transaction.isTrim() ? log.storage().lastVersion(stream) : lastVersion(stream));
+    }
+
+    /// {@return the lowest version of a stream that has not been trimmed}
+    public long firstVersion(StreamKey stream) {
+        for (ReplicaLog each : logsOf(stream.partitionKey())) {
+            long version = each.firstVersion(stream, each.lastIndex());
+            if (version > 0) {
+                return version;
+            }
+        }
+        return 0;
+    }
+
+    /// {@return false if [#find] would find none of a transaction's events}
+    boolean mayContainAny(Transaction transaction) {
+        for (ReplicaLog each : logsOf(transaction.partitionKey())) {
+            if (each.storage().mayContainAny(transaction)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// {@return the event with an id under a partition key}
+    public Optional<EventLocation> find(String key, UUID id) {
+        for (ReplicaLog each : logsOf(key)) {
+            Optional<EventLocation> found = each.storage().find(key, id);
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// {@return the answer to a retry of an entry that was found}
+    public AppendResult.Appended duplicateOf(Entry entry) {
+        return AppendResult.Appended.of(
+                entry.partition(), historyOf(entry), entry.transaction(), true);
+    }
+
+    int historyOf(Entry entry) {
+        for (Ancestor ancestor : ancestors) {
+            if (ancestor.log.partition().equals(entry.partition())) {
+                return ancestor.log.history();
+            }
+        }
+        return log.history();
+    }
+
+    /// {@return the index of this log with which an entry that was found is confirmed}
+    public long confirmedWith(Entry entry) {
+        return entry.partition().equals(log.partition()) ? entry.index() : 0;
+    }
+
+    /// Searches all these logs for damage, after a lookup has failed.
+    public void searchForDamage() {
+        log.repair().search();
+        ancestors.forEach(ancestor -> ancestor.log.repair().search());
+    }
+}

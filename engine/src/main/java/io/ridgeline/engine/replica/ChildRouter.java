@@ -1,0 +1,282 @@
+package io.ridgeline.engine.replica;
+
+import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.ExecuteTransaction;
+import io.ridgeline.engine.PartitionEnd;
+import io.ridgeline.engine.ShardSettings;
+import io.ridgeline.engine.TransactionAttempt;
+import io.ridgeline.engine.TransactionStep;
+import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Slots;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
+import io.ridgeline.spi.storage.EventLocation;
+import io.ridgeline.spi.storage.StorageException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/// Hands the writes for a partition that has ended to its children (E9).
+///
+/// Between the end entry and the first coordinator of the child, writes wait here. They keep their
+/// order, whether they name the parent or the child.
+public final class ChildRouter {
+    private record Held(ExecuteTransaction request, long untilNanos) {}
+
+    private final Family family;
+    private final Family.Host host;
+    private final ShardSettings settings;
+    private final LongSupplier clock;
+
+    /// By the partition for which they wait, each in the order of arrival.
+    private final SortedMap<PartitionId, Queue<Held>> held = new TreeMap<>();
+
+    /// The next steps of trims. A reply must not call the shard, so they wait for the end of the
+    /// turn.
+    private final Queue<Runnable> trimSteps = new ArrayDeque<>();
+
+    /// @param clock the time of the shard's current input
+    public ChildRouter(
+            Family family, Family.Host host, ShardSettings settings, LongSupplier clock) {
+        this.family = family;
+        this.host = host;
+        this.settings = settings;
+        this.clock = clock;
+    }
+
+    /// Executes a write for a parent or a child.
+    public void execute(ExecuteTransaction request) {
+        if (AncestorTrim.isFor(request.partition(), request.transaction())) {
+            host.execute(request);
+            return;
+        }
+        release();
+        route(
+                request,
+                Math.min(
+                        request.deadlineNanos(),
+                        clock.getAsLong() + settings.timings().readIndexNanos()));
+    }
+
+    private void route(ExecuteTransaction request, long untilNanos) {
+        PartitionId owner = ownerOf(request);
+        ExecuteTransaction routed =
+                owner.equals(request.partition()) ? request : request.redirected(owner);
+        TransactionStep step = request.step();
+        PartitionReplica replica = host.replicaOf(owner);
+        if (replica == null || !mustWait(replica)) {
+            host.execute(
+                    request.transaction().isTrim() && replica != null && replica.isCoordinating()
+                            ? withAncestors(routed)
+                            : routed);
+        } else if (step != null
+                && step.kind() == TransactionStep.Kind.ASK
+                && isOver(step.attempt(), replica.log)) {
+            routed.answer(
+                    lookUp(owner, ended -> decisionOf(step.attempt(), ended))
+                            .orElse(unknown(routed)));
+        } else {
+            Queue<Held> queue = held.computeIfAbsent(owner, _ -> new ArrayDeque<>());
+            if (queue.size() < settings.limits().pendingEntriesMax()) {
+                queue.add(new Held(routed, untilNanos));
+            } else {
+                routed.refuseOverloaded("waiting appends", settings.timings());
+            }
+        }
+    }
+
+    private PartitionId ownerOf(ExecuteTransaction request) {
+        PartitionId owner = request.partition();
+        while (!family.lineage().childrenOf(owner).isEmpty()) {
+            PartitionId child =
+                    family.lineage()
+                            .childOf(owner, Slots.slotOf(request.transaction().partitionKey()));
+            if (child == null || !family.hasBegun(child)) {
+                break;
+            }
+            owner = child;
+        }
+        return owner;
+    }
+
+    private boolean mustWait(PartitionReplica replica) {
+        ReplicaLog log = replica.log;
+        if (replica.isStopped() || replica.host.isShuttingDown()) {
+            return false;
+        }
+        if (log.succession() != null) {
+            return replica.isCoordinating();
+        }
+        return log.lastIndex() <= 1
+                && replica.coordinator() == null
+                && !family.lineage().parentsOf(replica.partition()).isEmpty();
+    }
+
+    /// Routes the waiting writes again if their partition has changed, parents before children.
+    private void release() {
+        if (held.isEmpty()) {
+            return;
+        }
+        for (PartitionId partition : List.copyOf(held.keySet())) {
+            PartitionReplica replica = host.replicaOf(partition);
+            if (replica == null
+                    || !mustWait(replica)
+                    || family.lineage().childrenOf(partition).stream().anyMatch(family::hasBegun)) {
+                Objects.requireNonNull(held.remove(partition))
+                        .forEach(write -> route(write.request, write.untilNanos));
+            }
+        }
+    }
+
+    // ---- transactions ----
+
+    private static boolean isOver(TransactionAttempt attempt, ReplicaLog log) {
+        PartitionEnd end = log.confirmedEnd();
+        return end != null && attempt.epoch() <= end.position().epoch();
+    }
+
+    /// The other parent of a merge cannot end while a lock waits for this answer (E8). It covers
+    /// only this attempt, since a later one may have committed in the child (T8).
+    private static AppendResult decisionOf(TransactionAttempt attempt, ReplicaLog ended) {
+        return ended.ancestry()
+                .find(attempt.decidingKey(), attempt.firstEventId())
+                .map(EventLocation::entry)
+                .filter(attempt::isCommitRecord)
+                .<AppendResult>map(ended.ancestry()::duplicateOf)
+                .orElse(new AppendResult.Released(ended.partition()));
+    }
+
+    /// {@return the result of a lookup in a replica and its ancestors; empty if they cannot be
+    /// read}
+    private <T> Optional<T> lookUp(PartitionId partition, Function<ReplicaLog, T> lookup) {
+        List<T> result = new ArrayList<>();
+        host.call(
+                partition,
+                replica -> {
+                    try {
+                        if (replica.log.ancestry().isComplete()) {
+                            result.add(lookup.apply(replica.log));
+                        }
+                    } catch (StorageException e) {
+                        if (e.kind() != StorageException.Kind.DAMAGED) {
+                            throw e;
+                        }
+                        replica.log.ancestry().searchForDamage();
+                    }
+                });
+        return result.stream().findFirst();
+    }
+
+    private static AppendResult unknown(ExecuteTransaction request) {
+        return new AppendResult.Indeterminate(request.partition(), Cause.TIMEOUT);
+    }
+
+    // ---- trims ----
+
+    /// {@return a trim that is acknowledged only once the ancestors have it, too} (E12)
+    private ExecuteTransaction withAncestors(ExecuteTransaction trim) {
+        StreamKey stream = Trim.of(trim.transaction()).stream();
+        return trim.withReply(result -> {
+            if (result instanceof AppendResult.Appended) {
+                trimSteps.add(() ->
+                        lookUp(trim.partition(), log -> missingTrims(log, stream))
+                                .ifPresentOrElse(
+                                        missing -> trimAncestors(trim, result, missing),
+                                        () -> trim.answer(unknown(trim))));
+            } else {
+                trim.answer(result);
+            }
+        });
+    }
+
+    private static SortedMap<PartitionId, Transaction> missingTrims(
+            ReplicaLog log, StreamKey stream) {
+        SortedMap<PartitionId, Transaction> missing = new TreeMap<>();
+        long firstVersion = 0;
+        for (ReplicaLog each : log.ancestry().logsOf(stream.partitionKey())) {
+            long confirmed = each.firstVersion(stream, each.watermark().index());
+            long wanted = Math.min(firstVersion, each.storage().lastVersion(stream) + 1);
+            if (wanted > confirmed) {
+                missing.put(each.partition(), AncestorTrim.of(each.partition(), stream, wanted));
+            }
+            firstVersion = Math.max(firstVersion, confirmed);
+        }
+        return missing;
+    }
+
+    private void trimAncestors(
+            ExecuteTransaction trim,
+            AppendResult acknowledgement,
+            SortedMap<PartitionId, Transaction> missing) {
+        Map.Entry<PartitionId, Transaction> oldest = missing.pollFirstEntry();
+        if (oldest == null) {
+            trim.answer(acknowledgement);
+            return;
+        }
+        host.execute(
+                new ExecuteTransaction(
+                        oldest.getKey(),
+                        oldest.getValue(),
+                        List.of(),
+                        trim.deadlineNanos(),
+                        0,
+                        List.of(),
+                        result -> {
+                            if (result instanceof AppendResult.Appended) {
+                                trimSteps.add(() -> trimAncestors(trim, acknowledgement, missing));
+                            } else {
+                                trim.answer(unknown(trim));
+                            }
+                        }));
+    }
+
+    // ---- the turn ----
+
+    /// Passes on the writes that can go on, and refuses those that have waited too long.
+    public void endTurn() {
+        if (isEmpty()) {
+            return;
+        }
+        release();
+        for (Queue<Held> queue : held.values()) {
+            while (!queue.isEmpty() && queue.element().untilNanos <= clock.getAsLong()) {
+                ExecuteTransaction late = queue.remove().request;
+                late.answer(
+                        new AppendResult.NotCoordinator(late.partition(), null, 0, late.tried()));
+            }
+        }
+        held.values().removeIf(Queue::isEmpty);
+        while (!trimSteps.isEmpty()) {
+            trimSteps.remove().run();
+        }
+    }
+
+    /// {@return the time at which [#endTurn] has work; the largest number if nothing waits}
+    public long dueNanos() {
+        if (isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        return trimSteps.isEmpty()
+                ? held.values().stream()
+                        .mapToLong(queue -> queue.element().untilNanos)
+                        .min()
+                        .orElseThrow()
+                : clock.getAsLong();
+    }
+
+    /// {@return whether no write waits}
+    public boolean isEmpty() {
+        return held.isEmpty() && trimSteps.isEmpty();
+    }
+}

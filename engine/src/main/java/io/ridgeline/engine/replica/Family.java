@@ -1,0 +1,264 @@
+package io.ridgeline.engine.replica;
+
+import io.ridgeline.engine.EngineEvent;
+import io.ridgeline.engine.ExecuteTransaction;
+import io.ridgeline.engine.Lineage;
+import io.ridgeline.engine.Ports;
+import io.ridgeline.engine.coordinator.Ending;
+import io.ridgeline.engine.log.EpochStart.Reason;
+import io.ridgeline.engine.log.Member;
+import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.log.Succession;
+import io.ridgeline.engine.message.NodeMessage.DigestEntry;
+import io.ridgeline.engine.message.NodeMessage.Phase;
+import io.ridgeline.engine.message.Takeover.PollAnswer;
+import io.ridgeline.engine.message.Takeover.PollRequest;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.storage.StorageException;
+import io.ridgeline.spi.transport.Lane;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Connects the parents and children among the replicas of a shard: lets parents end, bootstraps
+/// children, and knows which children have begun.
+public final class Family {
+    /// The shard.
+    public interface Host {
+        /// {@return the replica of a partition; null if there is none}
+        @Nullable PartitionReplica replicaOf(PartitionId partition);
+
+        /// {@return the nodes that should hold a partition; empty if it is of another bucket}
+        List<NodeId> nodesOf(PartitionId partition);
+
+        /// Calls the replica of a partition, if there is one. An error stops that replica.
+        void call(PartitionId partition, Consumer<PartitionReplica> input);
+
+        /// Passes a write to the replica of its partition, here or on another node.
+        void execute(ExecuteTransaction request);
+    }
+
+    private final Host host;
+    private final Ports ports;
+
+    /// The partitions of which some node has shown a log, perhaps before the layout arrived.
+    private final Set<PartitionId> withLog = new HashSet<>();
+
+    private final Set<PartitionId> begun = new HashSet<>();
+
+    /// The children whose ancestry was complete at the last review.
+    private final Set<PartitionId> complete = new HashSet<>();
+
+    /// The parents whose replica here has no end entry.
+    private final List<PartitionId> openParents = new ArrayList<>();
+
+    private Lineage lineage = Lineage.NONE;
+    private boolean isReviewDue;
+
+    /// Starts without parents and children.
+    public Family(Host host, Ports ports) {
+        this.host = host;
+        this.ports = ports;
+    }
+
+    /// {@return the splits and merges of the newest layout}
+    public Lineage lineage() {
+        return lineage;
+    }
+
+    /// {@return whether a child is known to own its slots}
+    public boolean hasBegun(PartitionId child) {
+        return begun.contains(child);
+    }
+
+    /// There is a newer layout.
+    public void onLayout(Lineage newer) {
+        lineage = newer;
+        link();
+    }
+
+    /// Connects the children with their ancestors, after replicas were opened, stopped or removed.
+    public void link() {
+        for (PartitionId partition : lineage.partitions()) {
+            host.call(partition, replica -> replica.log.ancestry().link(lineage, this::runningLog));
+        }
+        isReviewDue = true;
+    }
+
+    private @Nullable ReplicaLog runningLog(PartitionId partition) {
+        PartitionReplica replica = host.replicaOf(partition);
+        return replica == null || replica.isStopped() ? null : replica.log;
+    }
+
+    /// The state of a replica has changed.
+    public void onChanged(PartitionId partition) {
+        isReviewDue |=
+                !lineage.isEmpty()
+                        && lineage.contains(partition)
+                        && (!lineage.childrenOf(partition).isEmpty() || !hasBegun(partition));
+    }
+
+    /// Another node has sent the digest of a replica.
+    public void onDigest(DigestEntry entry) {
+        isReviewDue |= entry.last().index() > 0 && withLog.add(entry.partition());
+    }
+
+    /// A replica has answered a poll, perhaps that of its parent's coordinator.
+    public void onPollAnswer(NodeId node, PollAnswer answer) {
+        for (PartitionId parent : lineage.parentsOf(answer.header().partition())) {
+            PartitionReplica replica = host.replicaOf(parent);
+            if (replica != null && replica.role() instanceof Coordinator coordinator) {
+                coordinator.ending.onPollAnswer(node, answer);
+            }
+        }
+    }
+
+    /// Takes the steps that the inputs of this turn allow.
+    public void endTurn() {
+        if (isReviewDue) {
+            link();
+            isReviewDue = false;
+            openParents.clear();
+            lineage.partitions().forEach(this::review);
+        }
+        if (!openParents.isEmpty()) {
+            // The first pass only updates the stages, on which the two parents of a merge agree.
+            openParents.forEach(parent -> host.call(parent, this::pollChildren));
+            openParents.forEach(parent -> host.call(parent, this::tryToEnd));
+        }
+    }
+
+    private void review(PartitionId partition) {
+        List<PartitionId> parents = lineage.parentsOf(partition);
+        ReplicaLog log = runningLog(partition);
+        if (log != null && log.confirmedEnd() == null && !lineage.childrenOf(partition).isEmpty()) {
+            openParents.add(partition);
+        }
+        if (parents.isEmpty()) {
+            return;
+        }
+        List<Succession> ends =
+                parents.stream()
+                        .flatMap(parent -> Stream.ofNullable(confirmedEndEntry(parent)))
+                        .toList();
+        boolean haveParentsEnded = ends.size() == parents.size();
+        if (haveParentsEnded
+                || withLog.contains(partition)
+                || (log != null && log.lastIndex() > 0)) {
+            begin(partition);
+        }
+        if (log == null) {
+            return;
+        }
+        if (haveParentsEnded && log.lastIndex() == 0) {
+            host.call(partition, child -> bootstrap(child, ends));
+        }
+        if (log.ancestry().isComplete() ? complete.add(partition) : complete.remove(partition)) {
+            host.call(partition, PartitionReplica::onAncestryChanged);
+        }
+    }
+
+    private @Nullable Succession confirmedEndEntry(PartitionId parent) {
+        ReplicaLog log = runningLog(parent);
+        return log == null || log.confirmedEnd() == null ? null : log.succession();
+    }
+
+    private void begin(PartitionId partition) {
+        if (!lineage.parentsOf(partition).isEmpty() && begun.add(partition)) {
+            lineage.parentsOf(partition).forEach(this::begin);
+            ports.record(new EngineEvent.Begun(partition));
+        }
+    }
+
+    /// The coordinator of the first parent takes over at once, and the others wait for it (E6).
+    private void bootstrap(PartitionReplica child, List<Succession> ends) {
+        try {
+            if (!child.log.bootstrap(ends)) {
+                return;
+            }
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.FULL) {
+                throw e;
+            }
+            isReviewDue = true;
+            return;
+        }
+        PartitionId parent = lineage.parentsOf(child.partition()).getFirst();
+        NodeId heir = Objects.requireNonNull(host.replicaOf(parent)).coordinator();
+        long epoch = child.log.last().epoch();
+        UUID storageId = heir == null ? null : child.log.memberships().latest().storageId(heir);
+        if (heir != null
+                && storageId != null
+                && !storageId.equals(Member.NO_STORAGE)
+                && child.log.promised() == epoch) {
+            if (!heir.equals(child.host.self())) {
+                child.leadership.infer(heir, epoch + 1, Phase.TAKING_OVER);
+            } else if (!child.leadership.isLed() && !child.host.isShuttingDown()) {
+                Candidate.start(child, Reason.TAKEOVER, 0);
+            }
+        }
+        child.onAncestryChanged();
+    }
+
+    private void pollChildren(PartitionReplica parent) {
+        if (parent.log.succession() != null
+                || !(parent.role() instanceof Coordinator coordinator)) {
+            return;
+        }
+        PartitionReplica first = host.replicaOf(endingWith(parent).getFirst());
+        NodeId target =
+                first == null || first.log.succession() != null ? null : first.coordinator();
+        if (target != null && !target.equals(parent.host.self())) {
+            coordinator.handOverTo(target);
+        }
+        SortedMap<PartitionId, List<NodeId>> children = new TreeMap<>();
+        lineage.childrenOf(parent.partition())
+                .forEach(child -> children.put(child, host.nodesOf(child)));
+        coordinator.ending.review(
+                children, coordinator.mayEnd(), (node, request) -> poll(parent, node, request));
+    }
+
+    private void poll(PartitionReplica parent, NodeId node, PollRequest request) {
+        PartitionReplica child = host.replicaOf(request.header().partition());
+        if (!node.equals(parent.host.self())) {
+            parent.host.send(node, Lane.CONTROL, request);
+        } else if (child != null && child.answersPolls()) {
+            onPollAnswer(node, child.leadership.pollAnswer(request.nonce(), false));
+        }
+    }
+
+    private void tryToEnd(PartitionReplica parent) {
+        if (parent.log.succession() == null && parent.role() instanceof Coordinator coordinator) {
+            coordinator.ending.tryToEnd(
+                    endingWith(parent).stream()
+                            .filter(other -> !other.equals(parent.partition()))
+                            .map(this::stageOf)
+                            .findFirst()
+                            .orElse(Ending.Stage.DRAINED));
+        }
+    }
+
+    /// {@return both parents of a merge, or the one of a split}
+    private List<PartitionId> endingWith(PartitionReplica parent) {
+        return lineage.parentsOf(lineage.childrenOf(parent.partition()).getFirst());
+    }
+
+    private Ending.Stage stageOf(PartitionId parent) {
+        PartitionReplica replica = host.replicaOf(parent);
+        if (replica != null && replica.log.succession() != null) {
+            return Ending.Stage.ENDED;
+        }
+        return replica != null && replica.role() instanceof Coordinator coordinator
+                ? coordinator.ending.stage()
+                : Ending.Stage.WAITING;
+    }
+}
