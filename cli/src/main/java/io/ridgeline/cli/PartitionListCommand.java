@@ -38,6 +38,7 @@ final class PartitionListCommand extends MonitoringCommand {
                         "epoch",
                         "events",
                         "unconfirmed",
+                        "continues in",
                         "last takeover",
                         "lag");
         for (PartitionDetails each : partitions.values()) {
@@ -49,6 +50,7 @@ final class PartitionListCommand extends MonitoringCommand {
                     each.getEpoch(),
                     "%,d".formatted(each.getWatermark() + 1),
                     each.getUnconfirmedEntries(),
+                    PartitionNumbers.list(each.getChildrenList()),
                     each.hasLastTakeover()
                             ? Units.time(takeover.getTimeMillis()) + " " + takeover.getCause()
                             : "",

@@ -152,13 +152,7 @@ final class MultiNodeFeed implements Feed {
         if (!order.hasChanged(map)) {
             return;
         }
-        shares.forEach((call, share) -> {
-            share.partitions.removeIf(cursor.ends()::contains);
-            if (share.partitions.isEmpty()) {
-                shares.remove(call);
-                call.cancel();
-            }
-        });
+        shares.values().forEach(share -> share.partitions.removeIf(cursor.ends()::contains));
         SortedSet<Integer> due = order.takeDue(map);
         due.forEach(refresher::notePartition);
         waiting.addAll(due);
@@ -181,7 +175,7 @@ final class MultiNodeFeed implements Feed {
         if (closed) {
             return;
         }
-        if (ended.status().isOk() && !endless) {
+        if (ended.status().isOk() && (!endless || share.partitions.isEmpty())) {
             troubledNanos.keySet().removeAll(share.partitions);
             return;
         }

@@ -15,8 +15,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -42,6 +44,10 @@ public final class TimeMarks implements AutoCloseable {
 
     // The following fields belong to the thread of the timer.
     private final Map<PartitionId, PartitionView> sampled = new HashMap<>();
+
+    /// The partitions that had begun by the last sample, on whichever node.
+    private final Set<PartitionId> begun = new HashSet<>();
+
     private boolean isFailing;
 
     /// @param dataFolder the data folder of the node
@@ -63,7 +69,9 @@ public final class TimeMarks implements AutoCloseable {
 
     private void sample() {
         List<TimeMark> marks = new ArrayList<>();
+        boolean isFirstSample = begun.isEmpty();
         for (Partition partition : partitions.all()) {
+            boolean isNewChild = begun.add(partition.id()) && !isFirstSample;
             PartitionView state = partition.published();
             // Such a replica may be far behind.
             if (!partition.servesReads()
@@ -74,7 +82,7 @@ public final class TimeMarks implements AutoCloseable {
                 continue;
             }
             PartitionView before = sampled.put(partition.id(), state);
-            long previous = state.lastSequence();
+            long previous = isNewChild ? -1 : state.lastSequence();
             if (before != null && before.history() == state.history()) {
                 previous = before.lastSequence();
                 if (previous == state.lastSequence()) {

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.observe;
 
 import io.ridgeline.api.v1.PartitionDetails;
 import io.ridgeline.api.v1.ReplicaLag;
+import io.ridgeline.engine.PartitionEnd;
 import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionStatus.Degradation;
 import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
@@ -190,6 +191,10 @@ final class PartitionMonitor {
                         .setWatermark(status.lastSequence())
                         .setUnconfirmedEntries(status.last().index() - status.watermark().index())
                         .setUnconfirmedSeconds(unconfirmedSeconds());
+        PartitionEnd end = status.end();
+        if (end != null) {
+            end.children().forEach(child -> details.addChildren(child.value()));
+        }
         if (coordinates()) {
             takeovers.last(status.partition()).ifPresent(details::setLastTakeover);
             for (ReplicaStatus replica : status.replicas()) {
