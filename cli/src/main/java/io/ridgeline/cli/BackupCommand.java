@@ -106,7 +106,9 @@ final class BackupCommand {
                 terminal()
                         .line(
                                 "cluster %s, %d founding partitions"
-                                        .formatted(newest.cluster(), newest.lineage().founding().size()));
+                                        .formatted(
+                                                newest.cluster(),
+                                                newest.lineage().founding().size()));
                 if (chain.hasIncomplete()) {
                     terminal()
                             .line(

@@ -39,7 +39,9 @@ final class LayoutPrinter {
                                         dryRun
                                                 ? "dry run: "
                                                 : "layout " + plan.layout().version() + ": ")
-                        + (parents.isEmpty() ? "" : PartitionNumbers.succession(parents, children) + "; ")
+                        + (parents.isEmpty()
+                                ? ""
+                                : PartitionNumbers.succession(parents, children) + "; ")
                         + summary(plan.moves(), plan.copyTime()));
     }
 
@@ -82,7 +84,9 @@ final class LayoutPrinter {
                                 .count());
             }
             print(nodes);
-            Table partitions = new Table("partition", "should be on", "is on", "coordinator", "bucket", "state");
+            Table partitions =
+                    new Table(
+                            "partition", "should be on", "is on", "coordinator", "bucket", "state");
             for (LayoutStatus.Partition each : layout.partitions()) {
                 partitions.row(
                         Integer.toUnsignedString(each.partition()),
@@ -140,7 +144,9 @@ final class LayoutPrinter {
                         .map(LayoutStatus.Partition::partition)
                         .toList();
         return summary(layout.remainingMoves(), layout.remainingTime())
-                + (ending.isEmpty() ? "" : "; waiting for the end of " + PartitionNumbers.format(ending))
+                + (ending.isEmpty()
+                        ? ""
+                        : "; waiting for the end of " + PartitionNumbers.format(ending))
                 + (unknown.isEmpty()
                         ? ""
                         : "; no coordinator of partition " + String.join(", ", unknown))

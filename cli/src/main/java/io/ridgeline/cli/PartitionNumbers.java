@@ -48,7 +48,9 @@ final class PartitionNumbers {
 
     /// {@return a split or merge, such as `partition 1 continues in 4 and 5`}
     static String succession(List<Integer> parents, List<Integer> children) {
-        return (parents.size() == 1 ? "partition %s continues in %s" : "partitions %s continue in %s")
+        return (parents.size() == 1
+                        ? "partition %s continues in %s"
+                        : "partitions %s continue in %s")
                 .formatted(list(parents), list(children));
     }
 }

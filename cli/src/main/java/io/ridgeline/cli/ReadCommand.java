@@ -30,7 +30,10 @@ final class ReadCommand implements Callable<Integer> {
     @Mixin ServerOptions server = new ServerOptions();
     @Mixin SourceOptions source = new SourceOptions();
 
-    @Option(names = "--from", paramLabel = "N", description = "The first version, sequence, or offset of a key.")
+    @Option(
+            names = "--from",
+            paramLabel = "N",
+            description = "The first version, sequence, or offset of a key.")
     @Nullable String from;
 
     @Option(names = "--limit", paramLabel = "N", description = "The maximum number of events.")

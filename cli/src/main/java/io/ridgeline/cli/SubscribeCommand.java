@@ -81,8 +81,7 @@ final class SubscribeCommand implements Callable<Integer> {
             prefixes.forEach(builder::streamPrefix);
             source.types.forEach(builder::type);
             source.tags.forEach(tag -> builder.tag(tag.key(), tag.value()));
-            Printing printing =
-                    new Printing(terminal, common.json, most, untilLive);
+            Printing printing = new Printing(terminal, common.json, most, untilLive);
             try (Subscription subscription = builder.start(printing)) {
                 var _ = printing.end.thenRun(subscription::close);
                 subscription.done().get();

@@ -60,7 +60,8 @@ public final class KeyOffsets {
             throw new IllegalArgumentException(
                     "the position covers several partitions; use that of a read of the partition key");
         }
-        Map.Entry<Integer, Position.Place> only = position.partitions().entrySet().iterator().next();
+        Map.Entry<Integer, Position.Place> only =
+                position.partitions().entrySet().iterator().next();
         long first = firstOffset(only.getKey());
         spans.merge(only.getKey(), new Span(first, only.getValue()), Span::later);
         return first + only.getValue().sequence() + 1;
@@ -89,7 +90,8 @@ public final class KeyOffsets {
             long sequence = offset - span.firstOffset();
             if (sequence >= 0) {
                 return isCurrent || sequence <= span.last().sequence()
-                        ? new Bounds(client, feeds).position(each.getKey(), span.last().history(), sequence)
+                        ? new Bounds(client, feeds)
+                                .position(each.getKey(), span.last().history(), sequence)
                         : null;
             }
         }
@@ -107,7 +109,8 @@ public final class KeyOffsets {
             span = spans.get(partition);
         }
         if (span == null) {
-            throw new IllegalArgumentException("partition " + partition + " has no events of " + key);
+            throw new IllegalArgumentException(
+                    "partition " + partition + " has no events of " + key);
         }
         return span.firstOffset();
     }
@@ -115,7 +118,9 @@ public final class KeyOffsets {
     /// Unlike the bounds of the key, the routing is available without a quorum.
     private boolean isFounding(int partition) {
         Lineage known = feeds.nodes().map().lineage();
-        return (known.parents().isEmpty() ? client.lineage() : known).founding().contains(partition);
+        return (known.parents().isEmpty() ? client.lineage() : known)
+                .founding()
+                .contains(partition);
     }
 
     private void refresh() {

@@ -103,7 +103,11 @@ public record LayoutStatus(
                                         it.getPartition(),
                                         it.getNodesList(),
                                         it.getCoordinator(),
-                                        it.getMembersList(), it.getParentsList(), it.getChildrenList(), it.getPlanned(), it.getBucket()))
+                                        it.getMembersList(),
+                                        it.getParentsList(),
+                                        it.getChildrenList(),
+                                        it.getPlanned(),
+                                        it.getBucket()))
                         .toList(),
                 message.getRemainingMovesList().stream().map(Move::of).toList(),
                 Duration.ofMillis(message.getRemainingMillis()),

@@ -96,7 +96,8 @@ public record NodeStatus(
                                         it.getReplicasList(),
                                         it.getRole(),
                                         it.getUnconfirmedEntries(),
-                                        it.getLogVersion(), it.getChildrenList()))
+                                        it.getLogVersion(),
+                                        it.getChildrenList()))
                         .toList(),
                 message.getMembersList().stream()
                         .map(it ->

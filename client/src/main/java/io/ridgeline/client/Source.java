@@ -33,8 +33,8 @@ public sealed interface Source {
         return new OnePartition(partition);
     }
 
-    /// {@return all events, ordered within each partition, but not between partitions} The
-    /// children of a split or merge follow their parents, so each key keeps its order.
+    /// {@return all events, ordered within each partition, but not between partitions} The children
+    /// of a split or merge follow their parents, so each key keeps its order.
     static Source all() {
         return Everything.INSTANCE;
     }

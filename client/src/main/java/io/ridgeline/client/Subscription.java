@@ -29,7 +29,12 @@ public final class Subscription implements AutoCloseable {
     private volatile Position position;
     private volatile boolean closing;
 
-    Subscription(Feed feed, Cursor cursor, EventHandler handler, Consumer<Position> onHandled, IntConsumer onChild) {
+    Subscription(
+            Feed feed,
+            Cursor cursor,
+            EventHandler handler,
+            Consumer<Position> onHandled,
+            IntConsumer onChild) {
         this.onChild = onChild;
         this.onHandled = onHandled;
         this.feed = feed;

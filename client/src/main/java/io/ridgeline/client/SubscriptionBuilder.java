@@ -171,7 +171,9 @@ public final class SubscriptionBuilder {
                     }
                 };
         Feed feed = feeds.open(cursor, requests, true);
-        Subscription subscription = new Subscription(feed, cursor, handler, handled::set, feeds.refresher()::notePartition);
+        Subscription subscription =
+                new Subscription(
+                        feed, cursor, handler, handled::set, feeds.refresher()::notePartition);
         try {
             executor.execute(subscription::run);
         } catch (Throwable e) {

@@ -91,9 +91,11 @@ class SplitTest {
 
     private static void assertVersions(List<RecordedEvent> events, long first, long last) {
         Map<String, List<Long>> found = new TreeMap<>();
-        events.forEach(it -> found.computeIfAbsent(it.stream(), any -> new ArrayList<>()).add(it.version()));
+        events.forEach(it ->
+                found.computeIfAbsent(it.stream(), any -> new ArrayList<>()).add(it.version()));
         assertThat(found).containsOnlyKeys(STREAMS);
-        assertThat(found.values()).containsOnly(LongStream.rangeClosed(first, last).boxed().toList());
+        assertThat(found.values())
+                .containsOnly(LongStream.rangeClosed(first, last).boxed().toList());
     }
 
     private List<RecordedEvent> readAll(Position after) {
@@ -101,7 +103,10 @@ class SplitTest {
     }
 
     private String streamIn(int partition) {
-        return STREAMS.stream().filter(it -> store.currentPartitionOf(it) == partition).findFirst().orElseThrow();
+        return STREAMS.stream()
+                .filter(it -> store.currentPartitionOf(it) == partition)
+                .findFirst()
+                .orElseThrow();
     }
 
     private void holdEverythingOnTheFirstServer() {
@@ -214,7 +219,8 @@ class SplitTest {
         FakeServer lagging = servers.get(1);
         lagging.unreadable(4, ErrorCode.NOT_FOUND);
         CompletableFuture<Long> child =
-                CompletableFuture.supplyAsync(() -> client.read(Source.partition(4)).stream().count());
+                CompletableFuture.supplyAsync(
+                        () -> client.read(Source.partition(4)).stream().count());
         try (Subscription subscription = client.subscribe(Source.all()).start(recorder)) {
             await().atMost(PATIENCE).until(() -> lagging.subscriptions() > 3);
             lagging.unreadable(-1);
@@ -250,7 +256,9 @@ class SplitTest {
     void theAnswerOfALaggingNodeDoesNotUndoASplit() {
         servers.get(0).freezeRouting();
         store.split(0);
-        try (RidgelineClient other = RidgelineClient.connect(servers.get(1).address() + "," + servers.get(0).address())) {
+        try (RidgelineClient other =
+                RidgelineClient.connect(
+                        servers.get(1).address() + "," + servers.get(0).address())) {
             Lineage known = other.lineage();
             servers.get(1).stop();
             servers.get(2).stop();
@@ -296,7 +304,8 @@ class SplitTest {
     void theEndIncludesChildrenThatTheRoutingLacks() {
         servers.forEach(FakeServer::freezeRouting);
         changeThreeTimes();
-        assertThat(client.end(Source.all()).partitions()).containsOnlyKeys(store.lineage().partitions());
+        assertThat(client.end(Source.all()).partitions())
+                .containsOnlyKeys(store.lineage().partitions());
     }
 
     @Test
@@ -306,7 +315,11 @@ class SplitTest {
         Instant later = Instant.parse("2030-01-01T00:00:00Z");
         client.append(streamIn(4)).event(EventData.json("T", "{}").withCreated(later)).send();
         assertVersions(
-                readAll(client.positionAt(Source.all(), Instant.EPOCH)).stream().filter(it -> it.version() <= 3).toList(), 0, 3);
+                readAll(client.positionAt(Source.all(), Instant.EPOCH)).stream()
+                        .filter(it -> it.version() <= 3)
+                        .toList(),
+                0,
+                3);
         assertThat(readAll(client.positionAt(Source.all(), later)))
                 .extracting(RecordedEvent::created)
                 .containsExactly(later);

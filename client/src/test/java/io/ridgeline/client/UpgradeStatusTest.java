@@ -20,7 +20,15 @@ class UpgradeStatusTest {
 
     private static NodeStatus.Partition partition(int number, int logVersion, String... replicas) {
         return new NodeStatus.Partition(
-                number, replicas[0], 1, 0, List.of(replicas), "FOLLOWING", 0, logVersion, List.of());
+                number,
+                replicas[0],
+                1,
+                0,
+                List.of(replicas),
+                "FOLLOWING",
+                0,
+                logVersion,
+                List.of());
     }
 
     private static NodeStatus report(

@@ -25,8 +25,13 @@ class WholeTransactionsTest {
         whole.onEvent(event(key, transaction, 0, 0));
     }
 
-    private static RecordedEvent event(String key, String transaction, int partition, long sequence) {
-        var event = io.ridgeline.api.v1.RecordedEvent.newBuilder().setStream(key).setPartition(partition).setSequence(sequence);
+    private static RecordedEvent event(
+            String key, String transaction, int partition, long sequence) {
+        var event =
+                io.ridgeline.api.v1.RecordedEvent.newBuilder()
+                        .setStream(key)
+                        .setPartition(partition)
+                        .setSequence(sequence);
         if (!transaction.isEmpty()) {
             event.addTagsBuilder().setKey(TransactionTag.KEY).setValue(transaction);
         }

@@ -64,7 +64,8 @@ final class AdminOperation {
                                     parameters.partition(), node(), parameters.required("to")));
             case "balance" -> changeLayout(LayoutChange.balance());
             case "split" ->
-                    endPartition(parameters.partition(), LayoutChange.split(parameters.partition()));
+                    endPartition(
+                            parameters.partition(), LayoutChange.split(parameters.partition()));
             case "merge" -> merge(parameters.partitions());
             case "upgrade" -> finishUpgrade();
             case "skip" -> skip();
@@ -195,7 +196,9 @@ final class AdminOperation {
             steps.add(
                     about(
                             child,
-                            (parents.size() == 1 ? "continues half of the keys of " : "continues the keys of ")
+                            (parents.size() == 1
+                                            ? "continues half of the keys of "
+                                            : "continues the keys of ")
                                     + String.join(" and ", parents)));
         }
     }

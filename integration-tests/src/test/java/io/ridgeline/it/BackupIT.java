@@ -414,7 +414,11 @@ class BackupIT {
             appendRounds(writer, 2);
             Position beforeSplit = writer.end(Source.all());
             run(source, "backup", "create", "splits");
-            assertThat(succeeded(command(source, "partition", "split", "0", "--wait").run(PATIENCE)).out())
+            assertThat(
+                            succeeded(
+                                            command(source, "partition", "split", "0", "--wait")
+                                                    .run(PATIENCE))
+                                    .out())
                     .contains("\"children\":[4,5]");
             appendRounds(writer, 1);
             Position checkpoint = writer.end(Source.all());
@@ -436,7 +440,10 @@ class BackupIT {
             }
             try (LocalCluster restored = cluster("split-undone", 1, PARTITIONS).start();
                     RidgelineClient reader = connect(restored.addresses())) {
-                assertFails("BACKUP_MISMATCH", "ridgeline.buckets=2", command(restored, "restore", "splits"));
+                assertFails(
+                        "BACKUP_MISMATCH",
+                        "ridgeline.buckets=2",
+                        command(restored, "restore", "splits"));
                 run(restored, "restore", "splits", "--backup", "1");
                 assertThat(reader.partitions()).hasSize(PARTITIONS);
                 assertMismatch(reader.read(Source.all()).after(checkpoint));
@@ -452,8 +459,12 @@ class BackupIT {
     }
 
     private static Set<String> places(RidgelineClient reader, Position after) {
-        try (Stream<RecordedEvent> events = reader.read(Source.all()).after(after).linearizable().stream()) {
-            return events.map(it -> "%d:%d %s %s".formatted(it.partition(), it.sequence(), it.id(), it.version()))
+        try (Stream<RecordedEvent> events =
+                reader.read(Source.all()).after(after).linearizable().stream()) {
+            return events.map(it ->
+                            "%d:%d %s %s"
+                                    .formatted(
+                                            it.partition(), it.sequence(), it.id(), it.version()))
                     .collect(Collectors.toSet());
         }
     }

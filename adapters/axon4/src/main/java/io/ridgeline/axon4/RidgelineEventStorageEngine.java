@@ -110,7 +110,8 @@ public final class RidgelineEventStorageEngine extends AbstractEventStorageEngin
                 new SubscriptionBuffer(
                         client.subscribe(Source.key(context))
                                 .from(cursor.firstOffset())
-                                .name("axon"), offsets),
+                                .name("axon"),
+                        offsets),
                 events ->
                         EventUtils.upcastAndDeserializeTrackedEvents(
                                 events.map(event -> cursor.advance(event, serializer)),
@@ -132,7 +133,10 @@ public final class RidgelineEventStorageEngine extends AbstractEventStorageEngin
     public TrackingToken createTokenAt(Instant time) {
         // The head comes first, or it could cover an event that arrives after the search.
         TrackingToken head = createHeadToken();
-        return client.key(context).firstAt(time).map(event -> TrackingCursor.before(event, offsets)).orElse(head);
+        return client.key(context)
+                .firstAt(time)
+                .map(event -> TrackingCursor.before(event, offsets))
+                .orElse(head);
     }
 
     /// Builds an engine. Serializers, upcasters and the snapshot filter have Axon's defaults.

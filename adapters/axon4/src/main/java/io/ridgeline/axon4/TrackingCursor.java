@@ -28,7 +28,11 @@ final class TrackingCursor {
     private final long firstOffset;
     private long index;
 
-    TrackingCursor(RidgelineClient client, String context, KeyOffsets offsets, @Nullable TrackingToken token) {
+    TrackingCursor(
+            RidgelineClient client,
+            String context,
+            KeyOffsets offsets,
+            @Nullable TrackingToken token) {
         this.offsets = offsets;
         if (token == null) {
             index = -1;
@@ -47,8 +51,7 @@ final class TrackingCursor {
         }
     }
 
-    private long firstUnseen(
-            RidgelineClient client, String context, GapAwareTrackingToken seen) {
+    private long firstUnseen(RidgelineClient client, String context, GapAwareTrackingToken seen) {
         long beforeGaps = seen.hasGaps() ? seen.getGaps().first() - 1 : seen.getIndex();
         Query lastSeen = Query.tags(StorageFormat.IMPORTED_INDEX, Long.toString(beforeGaps));
         long start =
@@ -59,7 +62,8 @@ final class TrackingCursor {
         PagedRead events = PagedRead.ofKey(client, context, offsets, Query.all(), start);
         return events.stream()
                 .filter(event ->
-                        indexOf(event, offsets) > seen.getIndex() || seen.getGaps().contains(indexOf(event, offsets)))
+                        indexOf(event, offsets) > seen.getIndex()
+                                || seen.getGaps().contains(indexOf(event, offsets)))
                 .findFirst()
                 .map(offsets::of)
                 .orElseGet(() -> offsets.after(events.end()));

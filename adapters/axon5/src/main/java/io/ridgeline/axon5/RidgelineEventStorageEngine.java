@@ -75,7 +75,9 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
             events.forEach(event -> append.event(StorageFormat.encode(event, converter)));
             ConsistencyMarker marker = condition.consistencyMarker();
             if (!marker.equals(ConsistencyMarker.INFINITY)) {
-                append.expectNone(StorageFormat.query(condition.criteria()), offsets.before(GlobalIndexConsistencyMarker.position(marker)));
+                append.expectNone(
+                        StorageFormat.query(condition.criteria()),
+                        offsets.before(GlobalIndexConsistencyMarker.position(marker)));
             }
             return new Transaction(append, offsets);
         });
@@ -107,7 +109,9 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
                         client.subscribe(Source.key(context))
                                 .matching(StorageFormat.query(condition.criteria()))
                                 .from(firstOffset(condition.position()))
-                                .name("axon"), offsets), offsets);
+                                .name("axon"),
+                        offsets),
+                offsets);
     }
 
     @Override

@@ -33,7 +33,8 @@ final class SourcedStream extends EntryStream {
                 new SimpleEntry<>(
                         TerminalEventMessage.INSTANCE,
                         Context.with(
-                                ConsistencyMarker.RESOURCE_KEY, new GlobalIndexConsistencyMarker(offsets.after(events.end())))));
+                                ConsistencyMarker.RESOURCE_KEY,
+                                new GlobalIndexConsistencyMarker(offsets.after(events.end())))));
     }
 
     @Override

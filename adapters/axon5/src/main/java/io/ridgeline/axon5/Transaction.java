@@ -39,8 +39,7 @@ final class Transaction implements EventStorageEngine.AppendTransaction<Object> 
             return CompletableFuture.completedFuture(ConsistencyMarker.ORIGIN);
         }
         try {
-            return CompletableFuture.completedFuture(
-                    markerAfter(Appends.send(append).position()));
+            return CompletableFuture.completedFuture(markerAfter(Appends.send(append).position()));
         } catch (RidgelineException e) {
             // In both cases, the remedy is to source again and to decide anew.
             boolean isRejected =

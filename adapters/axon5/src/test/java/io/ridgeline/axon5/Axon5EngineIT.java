@@ -89,7 +89,8 @@ class Axon5EngineIT {
 
     @Test
     void markersAndTokensContinueAfterASplit() {
-        AppendCondition beforeSplit = after(prepare(AppendCondition.none(), "first").commit().join());
+        AppendCondition beforeSplit =
+                after(prepare(AppendCondition.none(), "first").commit().join());
         TrackingToken token = engine.latestToken().join();
         TestCluster.ofSize(1).splitPartitionOf(context);
 
@@ -102,7 +103,10 @@ class Axon5EngineIT {
 
         MessageStream.Entry<EventMessage> second = streamedAfter(token);
         assertThat(second.message().identifier()).isEqualTo("second");
-        assertThat(streamedAfter(second.getResource(TrackingToken.RESOURCE_KEY)).message().identifier())
+        assertThat(
+                        streamedAfter(second.getResource(TrackingToken.RESOURCE_KEY))
+                                .message()
+                                .identifier())
                 .isEqualTo("third");
     }
 
@@ -113,7 +117,9 @@ class Axon5EngineIT {
     private MessageStream.Entry<EventMessage> streamedAfter(TrackingToken token) {
         MessageStream<EventMessage> stream = engine.stream(StreamingCondition.startingFrom(token));
         try {
-            return await().atMost(TestCluster.PATIENCE).until(stream::next, Optional::isPresent).orElseThrow();
+            return await().atMost(TestCluster.PATIENCE)
+                    .until(stream::next, Optional::isPresent)
+                    .orElseThrow();
         } finally {
             stream.close();
         }

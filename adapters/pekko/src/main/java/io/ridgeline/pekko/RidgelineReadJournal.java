@@ -164,9 +164,7 @@ public final class RidgelineReadJournal
     /// Pekko runs this source on its dispatcher for blocking I/O.
     private Source<RecordedEvent, NotUsed> current(Supplier<Read> read) {
         return Source.unfoldResource(
-                () -> read.get().linearizable().iterator(),
-                this::next,
-                EventIterator::close);
+                () -> read.get().linearizable().iterator(), this::next, EventIterator::close);
     }
 
     private Optional<RecordedEvent> next(EventIterator events) {
@@ -181,7 +179,9 @@ public final class RidgelineReadJournal
 
     private Source<RecordedEvent, NotUsed> live(Supplier<SubscriptionBuilder> subscription) {
         return Source.unfoldResourceAsync(
-                () -> CompletableFuture.completedFuture(new SubscriptionBuffer(subscription.get(), offsets)),
+                () ->
+                        CompletableFuture.completedFuture(
+                                new SubscriptionBuffer(subscription.get(), offsets)),
                 RidgelineReadJournal::poll,
                 buffer -> {
                     buffer.close();

@@ -71,7 +71,8 @@ class ReadingIT {
     @Test
     void aBufferReportsTheFailureOfItsSubscription() throws InterruptedException {
         try (SubscriptionBuffer buffer =
-                new SubscriptionBuffer(CLIENT.subscribe(Source.key(KEY)).from(1_000_000), OFFSETS)) {
+                new SubscriptionBuffer(
+                        CLIENT.subscribe(Source.key(KEY)).from(1_000_000), OFFSETS)) {
             buffer.awaitReady(TestCluster.PATIENCE.toNanos());
             assertThatThrownBy(buffer::poll)
                     .isInstanceOfSatisfying(

@@ -113,7 +113,9 @@ public final class BackupWriter {
                 BackupManifest.newBuilder()
                         .setPreviousChecksum(chain.lastChecksum())
                         .putAllLastMarkMillis(savedMarks);
-        manifest.addAllPartitions(PartitionTasks.map(points.keySet(), each -> copy(requireNonNull(points.get(each)))).values());
+        manifest.addAllPartitions(
+                PartitionTasks.map(points.keySet(), each -> copy(requireNonNull(points.get(each))))
+                        .values());
         List<String> silent =
                 cluster.timeMarks(
                         savedMarks,

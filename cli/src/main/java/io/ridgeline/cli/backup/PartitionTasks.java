@@ -23,7 +23,8 @@ final class PartitionTasks {
         try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
             SortedMap<Integer, CompletableFuture<T>> running = new TreeMap<>();
             partitions.forEach(each ->
-                    running.put(each, CompletableFuture.supplyAsync(() -> task.apply(each), threads)));
+                    running.put(
+                            each, CompletableFuture.supplyAsync(() -> task.apply(each), threads)));
             try {
                 SortedMap<Integer, T> results = new TreeMap<>();
                 running.forEach((partition, result) -> results.put(partition, result.join()));

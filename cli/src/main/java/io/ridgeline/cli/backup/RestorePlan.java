@@ -25,7 +25,8 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /// The events to restore: those of one backup, up to a sequence in each partition. It has the
-/// children of a split or merge only if it has their parents up to their ends. The factories throw [BackupException] if the folder does not have them.
+/// children of a split or merge only if it has their parents up to their ends. The factories throw
+/// [BackupException] if the folder does not have them.
 public final class RestorePlan {
     private final BackupChain chain;
     private final Backup backup;
@@ -43,7 +44,8 @@ public final class RestorePlan {
     }
 
     /// Completes the ancestors of events, and omits the children of incomplete parents.
-    private static SortedMap<Integer, Long> consistent(Backup backup, SortedMap<Integer, Long> wanted) {
+    private static SortedMap<Integer, Long> consistent(
+            Backup backup, SortedMap<Integer, Long> wanted) {
         Lineage lineage = backup.lineage();
         SortedMap<Integer, Long> last = new TreeMap<>(wanted);
         completeAncestors(backup, partitions(wanted, sequence -> sequence >= 0), last);
@@ -58,7 +60,8 @@ public final class RestorePlan {
         last.replaceAll((partition, sequence) -> {
             BackupPoint point = backup.point(partition);
             // The trims after an end repeat those of descendants.
-            return point.hasEndSequence() && lineage.childrenOf(partition).stream().noneMatch(last::containsKey)
+            return point.hasEndSequence()
+                            && lineage.childrenOf(partition).stream().noneMatch(last::containsKey)
                     ? Math.min(sequence, point.getEndSequence())
                     : sequence;
         });
@@ -91,7 +94,10 @@ public final class RestorePlan {
                                         "the newest backup is from %s, before %s; omit --to-time to restore all of it, or create another backup"
                                                 .formatted(chain.newest().time(), time)));
         SortedMap<Integer, PointInTime> ends = new TreeMap<>();
-        backup.points().forEach(point -> ends.put(point.getPartition(), new PointInTime(point, time.toEpochMilli())));
+        backup.points()
+                .forEach(point ->
+                        ends.put(
+                                point.getPartition(), new PointInTime(point, time.toEpochMilli())));
         // Later backups have the marks of nodes that did not answer before.
         for (Backup each : chain.backups()) {
             try {
@@ -238,7 +244,9 @@ public final class RestorePlan {
     /// {@return the last sequence to restore in a partition before it ends} Only trims follow.
     long lastSequenceBeforeEnd(int partition) {
         BackupPoint point = backup.point(partition);
-        return Math.min(lastSequence(partition), point.hasEndSequence() ? point.getEndSequence() : Long.MAX_VALUE);
+        return Math.min(
+                lastSequence(partition),
+                point.hasEndSequence() ? point.getEndSequence() : Long.MAX_VALUE);
     }
 
     /// {@return the files with the events of a partition from a sequence on}

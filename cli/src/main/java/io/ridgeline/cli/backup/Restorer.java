@@ -60,7 +60,9 @@ public final class Restorer {
                                         plan.request(each).toBuilder().setDryRun(true).build()));
         PartitionTasks.run(
                 lineage.partitions(),
-                each -> plan.files(each, resumed.getOrDefault(each, 0L)).forEach(folder::transactions));
+                each ->
+                        plan.files(each, resumed.getOrDefault(each, 0L))
+                                .forEach(folder::transactions));
     }
 
     /// Restores the events. No partition serves clients before all are complete.
@@ -87,7 +89,8 @@ public final class Restorer {
     }
 
     private void begin(Collection<Integer> partitions) {
-        next.putAll(PartitionTasks.map(partitions, each -> cluster.beginRestore(plan.request(each))));
+        next.putAll(
+                PartitionTasks.map(partitions, each -> cluster.beginRestore(plan.request(each))));
     }
 
     private boolean lacksEvents(int partition) {

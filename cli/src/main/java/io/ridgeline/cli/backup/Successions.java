@@ -91,7 +91,8 @@ final class Successions {
     static int bucketsMax(Lineage lineage) {
         return lineage.parents().values().stream()
                 .filter(parents -> parents.size() == 2)
-                .map(parents -> founder(lineage, parents.getFirst()) - founder(lineage, parents.getLast()))
+                .map(parents ->
+                        founder(lineage, parents.getFirst()) - founder(lineage, parents.getLast()))
                 .map(BigInteger::valueOf)
                 .reduce(BigInteger.ZERO, BigInteger::gcd)
                 .intValue();

@@ -106,7 +106,9 @@ class SplitRestorePlanTest {
         LongStream.rangeClosed(0, point.getLastSequence())
                 .forEach(each ->
                         events.addTransactions(
-                                StoredTransaction.newBuilder().setFirstSequence(each).setLastSequence(each)));
+                                StoredTransaction.newBuilder()
+                                        .setFirstSequence(each)
+                                        .setLastSequence(each)));
         TransactionPage page = events.build();
         String path = BackupFolder.path(1, point.getPartition() + ".events");
         return PartitionIncrement.newBuilder()

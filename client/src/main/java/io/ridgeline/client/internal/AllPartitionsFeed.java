@@ -12,7 +12,7 @@ final class AllPartitionsFeed implements Feed {
     private final Cursor cursor;
     private final Request request;
     private final boolean endless;
-    
+
     /// Null until the partitions are spread over several nodes, if that is known to be needed.
     private volatile @Nullable Feed current;
 
@@ -81,7 +81,9 @@ final class AllPartitionsFeed implements Feed {
                     throw new IllegalStateException(e.getCause());
                 }
                 boolean retries =
-                        endless && !feeds.nodes().isClosed() && !(refusal == null && feeds.options().failFast());
+                        endless
+                                && !feeds.nodes().isClosed()
+                                && !(refusal == null && feeds.options().failFast());
                 if (!closed && !(retries && failed.failure().isTransient())) {
                     throw failed.failure().toException();
                 }

@@ -154,7 +154,10 @@ public final class EventLookup {
             long now = System.nanoTime();
             ClusterMap map = nodes.map();
             if (left.isEmpty()) {
-                var unused = refresher.fetch().whenCompleteAsync((any, failed) -> searchChildren(failed), loop);
+                var unused =
+                        refresher
+                                .fetch()
+                                .whenCompleteAsync((any, failed) -> searchChildren(failed), loop);
             } else if (deadlineNanos - now <= 0) {
                 giveUp();
             } else {

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// feed rebalances the shares.
 ///
 /// Each partition is in the share of one call, or waits for a node or for its parents, or has been
-/// read to its end.
-/// Each call keeps only a few messages here, so memory is limited by the number of nodes.
+/// read to its end. Each call keeps only a few messages here, so memory is limited by the number of
+/// nodes.
 final class MultiNodeFeed implements Feed {
     /// The interval at which the feed looks for nodes for the waiting partitions.
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -88,11 +88,7 @@ final class MultiNodeFeed implements Feed {
     private record Resting(int failures, long untilNanos) {}
 
     MultiNodeFeed(
-            FeedFactory feeds,
-            ClusterMap map,
-            Cursor cursor,
-            Request request,
-            boolean endless) {
+            FeedFactory feeds, ClusterMap map, Cursor cursor, Request request, boolean endless) {
         this.nodes = feeds.nodes();
         this.options = feeds.options();
         this.refresher = feeds.refresher();

@@ -136,7 +136,8 @@ public final class NodeSelector {
                 named = holders;
                 return isNew;
             }
-        } else if ((needed == Needed.COORDINATOR || needed == Needed.COORDINATOR_OF_EVENT) && failure.code() == ErrorCode.NOT_COORDINATOR) {
+        } else if ((needed == Needed.COORDINATOR || needed == Needed.COORDINATOR_OF_EVENT)
+                && failure.code() == ErrorCode.NOT_COORDINATOR) {
             others.add(node);
             List<Node> before = named;
             named = named(failure, "coordinator_address");

@@ -200,7 +200,9 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
                 cut(
                         server.store.partition(request.getPartition()).stream()
                                 .filter(it -> it.getSequence() > place)
-                                .filter(it -> it.getCreatedMicros() >= request.getFilter().getCreatedFromMicros())
+                                .filter(it ->
+                                        it.getCreatedMicros()
+                                                >= request.getFilter().getCreatedFromMicros())
                                 .toList(),
                         request.hasFromSequence(),
                         request.getFromSequence(),
@@ -218,13 +220,20 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
                     asked.stream().flatMap(each -> server.store.ended(each).stream()).toList();
             List<RecordedEvent> events = after(request.getAfter(), asked);
             long limit = request.hasLimit() ? request.getLimit() : Long.MAX_VALUE;
-            send(cut(events, false, 0, false, limit), limit < events.size() ? List.of() : ends, answers);
+            send(
+                    cut(events, false, 0, false, limit),
+                    limit < events.size() ? List.of() : ends,
+                    answers);
         }
     }
 
     @Override
     public void readQuery(ReadQueryRequest request, StreamObserver<ReadResponse> answers) {
-        int newest = request.getAfter().getPartitionsList().stream().mapToInt(PartitionPosition::getPartition).max().orElse(0);
+        int newest =
+                request.getAfter().getPartitionsList().stream()
+                        .mapToInt(PartitionPosition::getPartition)
+                        .max()
+                        .orElse(0);
         List<RecordedEvent> events = new ArrayList<>();
         long firstOffset = 0;
         for (int partition : server.store.partitionsOf(request.getPartitionKey())) {
@@ -402,7 +411,10 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
         send(events, List.of(), answers);
     }
 
-    private void send(List<RecordedEvent> events, List<PartitionEnded> ends, StreamObserver<ReadResponse> answers) {
+    private void send(
+            List<RecordedEvent> events,
+            List<PartitionEnded> ends,
+            StreamObserver<ReadResponse> answers) {
         ServerCallStreamObserver<ReadResponse> call =
                 (ServerCallStreamObserver<ReadResponse>) answers;
         int[] at = {0, 0};

@@ -138,7 +138,10 @@ final class FakeSubscription {
     /// {@return whether a partition that was sent completely has ended}
     private boolean reportsAnEnd() {
         for (int partition : partitions) {
-            var end = server.store.ended(partition).filter(it -> next[partition] > it.getLastSequence());
+            var end =
+                    server.store
+                            .ended(partition)
+                            .filter(it -> next[partition] > it.getLastSequence());
             if (end.isPresent()) {
                 partitions.remove(partition);
                 call.onNext(SubscribeFrame.newBuilder().setPartitionEnded(end.get()).build());
@@ -161,7 +164,8 @@ final class FakeSubscription {
             ended = true;
             call.onError(
                     FakeEventStore.exception(
-                            InMemoryEventStore.error(ErrorCode.NOT_REPLICA, "not here", Map.of()).getError()));
+                            InMemoryEventStore.error(ErrorCode.NOT_REPLICA, "not here", Map.of())
+                                    .getError()));
         }
     }
 

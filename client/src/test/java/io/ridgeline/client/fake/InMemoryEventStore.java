@@ -94,7 +94,9 @@ public final class InMemoryEventStore {
     }
 
     private int[] slotsOf(List<Integer> owners) {
-        return IntStream.range(0, Slots.COUNT).filter(slot -> owners.contains(partitionOfSlot[slot])).toArray();
+        return IntStream.range(0, Slots.COUNT)
+                .filter(slot -> owners.contains(partitionOfSlot[slot]))
+                .toArray();
     }
 
     private void change(Runnable change) {
@@ -128,7 +130,11 @@ public final class InMemoryEventStore {
         int first = 0;
         for (int end = 1; end <= Slots.COUNT; end++) {
             if (end == Slots.COUNT || partitionOfSlot[end] != partitionOfSlot[first]) {
-                ranges.add(SlotRange.newBuilder().setCount(end - first).setPartition(partitionOfSlot[first]).build());
+                ranges.add(
+                        SlotRange.newBuilder()
+                                .setCount(end - first)
+                                .setPartition(partitionOfSlot[first])
+                                .build());
                 first = end;
             }
         }
@@ -146,7 +152,8 @@ public final class InMemoryEventStore {
                 .filter(it -> it.getChildrenCount() > 0);
     }
 
-    /// {@return the first partition of a key; each partition has the same number of consecutive slots}
+    /// {@return the first partition of a key; each partition has the same number of consecutive
+    /// slots}
     public static int partitionOf(String partitionKey) {
         return Slots.slotOf(partitionKey) / (Slots.COUNT / PARTITIONS);
     }
