@@ -226,6 +226,8 @@ class ConsoleIT {
                         Map.entry("move", "n9"),
                         Map.entry("remove", "WOULD_LOSE_REDUNDANCY"),
                         Map.entry("balance", "0 replicas move"),
+                        Map.entry("split", "continues half of the keys of 1"),
+                        Map.entry("merge", "enter both numbers"),
                         Map.entry("upgrade", "already use version"),
                         Map.entry("skip", "the last sequence is"),
                         Map.entry("recover", "\"steps\":[]"),
