@@ -73,8 +73,8 @@ class ArchitectureTest {
                     "peer",
                     "replica",
                     "coordinator",
-                    "query",
                     "log",
+                    "query",
                     "context",
                     "message");
 

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 public final class ReadOrder {
     private final Set<PartitionId> selected;
     private final boolean followsChildren;
-    private final SortedSet<PartitionId> waiting;
+    private final NavigableSet<PartitionId> waiting;
     private final Set<PartitionId> unfinished;
 
     /// The partitions that were selected or followed, in any state.

@@ -1,6 +1,7 @@
 package io.ridgeline.simulation.checker;
 
 import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.Lineage;
 import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.Role;
@@ -48,13 +49,28 @@ public final class Checker implements DiskObserver {
     private final Map<EpochKey, Long> answered = new HashMap<>();
     private final MessageChecker messages = new MessageChecker(this);
     private final ConfigurationChecker configurations = new ConfigurationChecker();
+    private final LineageChecker lineage = new LineageChecker();
     private int truncations;
 
     public Checker(Collection<PartitionId> partitions) {
-        for (PartitionId partition : partitions) {
-            ChosenEvents events = new ChosenEvents(partition, history);
-            logs.put(partition, new LogTree(partition, events));
-        }
+        partitions.forEach(this::add);
+    }
+
+    private void add(PartitionId partition) {
+        logs.computeIfAbsent(
+                partition,
+                _ -> new LogTree(partition, new ChosenEvents(partition, history, lineage)));
+    }
+
+    /// A layout plans further children.
+    public void onPlanned(Lineage longer) {
+        longer.partitions().forEach(this::add);
+        lineage.onPlanned(longer);
+    }
+
+    /// {@return the checks of splits and merges}
+    public LineageChecker lineage() {
+        return lineage;
     }
 
     private LogTree log(PartitionId partition) {
@@ -152,7 +168,9 @@ public final class Checker implements DiskObserver {
     @Override
     public void onAppended(
             int node, PartitionId partition, Entry entry, long previousHash, long prefixHash) {
-        if (entry.index() == 1 && entry.kind() == EntryKind.CONFIGURATION) {
+        if (entry.index() == 1 && lineage.isChild(partition)) {
+            lineage.onBootstrap(node, partition);
+        } else if (entry.index() == 1 && entry.kind() == EntryKind.CONFIGURATION) {
             checkFirst(partition, entry);
         }
         LogTree log = log(partition);

@@ -22,18 +22,21 @@ public final class ChosenEvents {
 
     private final PartitionId partition;
     private final OperationHistory history;
+    private final LineageChecker lineage;
     private final Map<IdKey, Entry> byId = new HashMap<>();
     private final Map<StreamKey, List<VersionAtIndex>> lastVersions = new HashMap<>();
     private final List<Long> sequenceEnds = new ArrayList<>();
     private final List<Entry> transactions = new ArrayList<>();
     private long nextSequence;
 
-    ChosenEvents(PartitionId partition, OperationHistory history) {
+    ChosenEvents(PartitionId partition, OperationHistory history, LineageChecker lineage) {
+        this.lineage = lineage;
         this.partition = partition;
         this.history = history;
     }
 
     void onChosen(Entry entry) {
+        lineage.onChosen(entry);
         if (entry.hasEvents()) {
             onTransaction(entry, entry.transaction());
         }
@@ -61,6 +64,10 @@ public final class ChosenEvents {
                                     nextSequence));
         }
         nextSequence += transaction.eventCount();
+        if (lineage.covers(transaction.partitionKey())) {
+            transactions.add(entry);
+            return;
+        }
         history.onChosen(this, entry, transaction);
         for (int i = 0; i < transaction.streams().size(); i++) {
             StreamKey stream = transaction.streams().get(i);

@@ -35,6 +35,14 @@ public final class DataLossTracker {
         return lost(partition).size();
     }
 
+    /// {@return whether some node is about to lose its data}
+    public boolean isLossPending() {
+        return !scheduled.isEmpty()
+                || cluster.nodes().stream()
+                        .anyMatch(node ->
+                                node.isStorageFailed() || node.storage().isSyncFailurePending());
+    }
+
     /// {@return whether a node may lose its data now}
     public boolean mayLoseData(SimNode node) {
         removeReadmitted();

@@ -85,8 +85,9 @@ public final class FaultInjector {
             case MOVE_PARTITION -> move(fault);
             case REBUILD_REPLICA -> changeReplica(partitionOf(fault), other, Action.REBUILD);
             case DRAIN_REPLICA -> {
-                changeReplica(partitionOf(fault), other, Action.DRAIN);
-                queue.after(fault.forNanos(), () -> keepReturning(partitionOf(fault), other));
+                PartitionId partition = partitionOf(fault);
+                changeReplica(partition, other, Action.DRAIN);
+                queue.after(fault.forNanos(), () -> keepReturning(partition, other));
             }
             case TRANSFER, FORCED_TRANSFER, CHANGE_QUORUM, SKIP_EVENT, FINISH_UPGRADE ->
                     command(fault, target, other);
@@ -254,7 +255,7 @@ public final class FaultInjector {
 
     private void move(Fault fault) {
         PartitionId partition = partitionOf(fault);
-        for (PartitionId each : cluster.partitions()) {
+        for (PartitionId each : cluster.foundingPartitions()) {
             if (cluster.checker().chosenIndex(each) == 0) {
                 // The first layout is written when every partition has its log (N2).
                 return;

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that partitions make progress once the faults have ended. If max(W, T) voters of each
@@ -134,13 +135,35 @@ public final class LivenessChecker {
         return requiredVoters;
     }
 
-    /// Requires that every partition accepts a write within the time limit.
+    /// Requires that all planned children begin within the time limit.
+    public void requireChildren() {
+        run(
+                cluster.queue().now() + timeLimitNanos,
+                () ->
+                        cluster.partitions().stream()
+                                .allMatch(cluster.checker().lineage()::hasBegun));
+        for (PartitionId child : cluster.partitions()) {
+            if (!cluster.checker().lineage().hasBegun(child)) {
+                throw new Violation(
+                        "splits and merges finish",
+                        cluster.lineage().parentsOf(child).stream()
+                                        .map(this::describe)
+                                        .collect(Collectors.joining())
+                                + describe(child));
+            }
+        }
+    }
+
+    /// Requires that every partition without children accepts a write within the time limit.
     ///
     /// @param at the nodes that are asked
     public void requireWrites(List<Integer> at) {
         long begin = cluster.queue().now();
         List<Probe> probes = new ArrayList<>();
         for (PartitionId partition : cluster.partitions()) {
+            if (!cluster.lineage().childrenOf(partition).isEmpty()) {
+                continue;
+            }
             List<SimNode> nodes =
                     cluster.replicasOf(partition).stream()
                             .filter(node -> at.contains(node.index()))

@@ -12,6 +12,7 @@ import io.ridgeline.engine.Ports;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.Role;
 import io.ridgeline.engine.ShardSettings;
+import io.ridgeline.engine.SlotSet;
 import io.ridgeline.engine.Timings;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.simulation.checker.Checker;
@@ -30,6 +31,7 @@ import io.ridgeline.simulation.trace.Trace;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.transport.Lane;
@@ -42,6 +44,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated cluster: its nodes, their disks, the network and the checker.
@@ -72,6 +75,7 @@ public final class SimCluster {
     /// The nodes that should hold each partition.
     private SortedMap<PartitionId, List<NodeId>> placements;
 
+    private Lineage lineage = Lineage.NONE;
     private long layoutVersion;
     private final boolean collidingStarts;
 
@@ -120,7 +124,7 @@ public final class SimCluster {
 
     /// Some clusters start in the middle of an upgrade.
     private void installReleases(SeededRandom releases) {
-        if (releases.chance(0.3)) {
+        if (releases.chance(0.3) && !plan.hasSplits()) {
             nodes.forEach(node -> node.install(releases.chance(0.5)));
         }
     }
@@ -186,9 +190,29 @@ public final class SimCluster {
         return nodes;
     }
 
-    /// {@return the partitions in ascending order}
+    /// {@return the partitions in ascending order, planned children included}
     public List<PartitionId> partitions() {
+        return List.copyOf(placements.keySet());
+    }
+
+    /// {@return the partitions of the founding}
+    public List<PartitionId> foundingPartitions() {
         return List.copyOf(replicas.keySet());
+    }
+
+    /// {@return the splits and merges of the newest layout}
+    public Lineage lineage() {
+        return lineage;
+    }
+
+    /// {@return the slots of a partition of the founding}
+    public SlotSet slotsOf(PartitionId founding) {
+        return SlotSet.of(slot -> slot * replicas.size() / Slots.COUNT == founding.value());
+    }
+
+    /// {@return the partitions that have had a key, as far as a node knows; oldest first}
+    public List<PartitionId> partitionsOf(String key, SimNode node) {
+        return checker.lineage().partitionsOf(key, node::hasBegun);
     }
 
     /// {@return the nodes that should have a replica of a partition}
@@ -206,16 +230,55 @@ public final class SimCluster {
     public void place(PartitionId partition, List<SimNode> on, SeededRandom delays) {
         placements = new TreeMap<>(placements);
         placements.put(partition, on.stream().map(SimNode::id).sorted().toList());
+        spreadLayout(randomDelays(delays));
+    }
+
+    /// {@return delays of up to two seconds}
+    public static ToLongFunction<SimNode> randomDelays(SeededRandom random) {
+        return _ -> random.logUniform(1_000_000L, 2_000_000_000L);
+    }
+
+    /// Plans a split of one partition, or a merge of two.
+    ///
+    /// @param delayNanos the time after which each node learns of it
+    /// @return the children
+    public List<PartitionId> planChildren(
+            List<PartitionId> parents, ToLongFunction<SimNode> delayNanos) {
+        for (PartitionId parent : parents) {
+            if (!lineage.contains(parent)) {
+                lineage = lineage.including(parent, slotsOf(parent));
+            }
+        }
+        PartitionId first = parents.getFirst();
+        PartitionId next = new PartitionId(placements.lastKey().value() + 1);
+        lineage =
+                parents.size() == 1
+                        ? lineage.splitting(first, next)
+                        : lineage.merging(first, parents.getLast(), next);
+        checker.onPlanned(lineage);
+        placements = new TreeMap<>(placements);
+        for (PartitionId child : lineage.childrenOf(first)) {
+            placements.put(child, placements.get(first));
+            // Each replica counts as lost until it votes, since the end entry may not name it.
+            replicasOf(child).forEach(node -> dataLoss.onLost(node, child));
+        }
+        spreadLayout(delayNanos);
+        return lineage.childrenOf(first);
+    }
+
+    private void spreadLayout(ToLongFunction<SimNode> delayNanos) {
+        placements = lineage.placeParents(placements);
         layoutVersion++;
         for (SimNode node : nodes) {
-            queue.after(delays.logUniform(1_000_000L, 2_000_000_000L), () -> tellLayout(node));
+            queue.after(delayNanos.applyAsLong(node), () -> tellLayout(node));
         }
     }
 
     private void tellLayout(SimNode node) {
         long version = layoutVersion;
         SortedMap<PartitionId, List<NodeId>> newest = placements;
-        node.submit((shard, now) -> shard.onLayout(version, newest, Lineage.NONE, now));
+        Lineage planned = lineage;
+        node.submit((shard, now) -> shard.onLayout(version, newest, planned, now));
     }
 
     /// {@return an independent random generator for a component}
@@ -300,7 +363,7 @@ public final class SimCluster {
             return;
         }
         if (layoutVersion > 0) {
-            shard.onLayout(layoutVersion, placements, Lineage.NONE, node.nowNanos());
+            shard.onLayout(layoutVersion, placements, lineage, node.nowNanos());
         }
         node.startProcess(incarnation, shard);
         connections.onStarted(node);
@@ -461,6 +524,7 @@ public final class SimCluster {
                 case EngineEvent.Outdated(_, long newer) -> onOutdated(node, newer);
                 case EngineEvent.LockOverdue overdue ->
                         transactions.onOverdue(node, overdue.lock());
+                case EngineEvent.Begun(PartitionId child) -> node.onBegun(child);
                 case EngineEvent.StorageFailed _ -> restartSoon(node);
                 case EngineEvent.TakeoverStarted(PartitionId partition, _, _) -> {
                     @Nullable Shard shard = node.shard();

@@ -12,6 +12,8 @@ import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,7 @@ public final class SimNode {
     private static final long PAUSE_NOTICED_NANOS = 100_000_000;
 
     /// An input of the shard.
-    interface Input {
+    public interface Input {
         void apply(Shard shard, long nowNanos);
     }
 
@@ -42,6 +44,7 @@ public final class SimNode {
     private final long syncNanos;
     private final Deque<Input> inbox = new ArrayDeque<>();
     private final SortedMap<PartitionId, PartitionView> published = new TreeMap<>();
+    private final Set<PartitionId> begun = new HashSet<>();
     private @Nullable Shard shard;
     private @Nullable Incarnation incarnation;
     private int generation;
@@ -146,6 +149,15 @@ public final class SimNode {
         published.put(partition, state);
     }
 
+    /// {@return whether the process knows that a child owns its slots}
+    public boolean hasBegun(PartitionId child) {
+        return begun.contains(child);
+    }
+
+    void onBegun(PartitionId child) {
+        begun.add(child);
+    }
+
     void unpublish(PartitionId partition) {
         published.remove(partition);
     }
@@ -186,11 +198,12 @@ public final class SimNode {
         shard = null;
         inbox.clear();
         published.clear();
+        begun.clear();
         storage.onProcessEnd();
     }
 
     /// Submits an input to the running process, if there is one.
-    void submit(Input input) {
+    public void submit(Input input) {
         if (shard != null) {
             inbox.add(input);
             wake();

@@ -10,6 +10,7 @@ import io.ridgeline.engine.transaction.MultiKeyTransaction.Part;
 import io.ridgeline.engine.transaction.TransactionDriver;
 import io.ridgeline.engine.transaction.TransactionResult;
 import io.ridgeline.simulation.checker.CheckedTransaction;
+import io.ridgeline.simulation.checker.LineageChecker;
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.spi.Incarnation;
@@ -96,6 +97,30 @@ public final class SimTransactions {
         }
     }
 
+    /// Lets a node drive a transaction whose keys may move to other partitions.
+    ///
+    /// @param reply not called if the process ends before
+    public void start(
+            SimNode node,
+            LineageChecker.Transfer transfer,
+            long timeoutNanos,
+            Consumer<TransactionResult> reply) {
+        if (node.isUp()) {
+            driver(node)
+                    .start(
+                            transfer.transaction(),
+                            node.nowNanos() + timeoutNanos,
+                            transfer.onRequest()
+                                    .andThen(result ->
+                                            cluster.coverage()
+                                                    .count(
+                                                            "transfer."
+                                                                    + result.getClass()
+                                                                            .getSimpleName()))
+                                    .andThen(reply));
+        }
+    }
+
     /// Sends a single step to a node, as a driver would.
     public void send(
             SimNode node,
@@ -106,7 +131,7 @@ public final class SimTransactions {
         node.submit((shard, now) ->
                 shard.onExecute(
                         new ExecuteTransaction(
-                                CheckedTransaction.partitionOf(part.key()),
+                                cluster.partitionsOf(part.key(), node).getLast(),
                                 part.events().copy(),
                                 part.conditions(),
                                 step,
@@ -133,7 +158,9 @@ public final class SimTransactions {
 
     /// {@return whether no key is locked, and no transaction is incomplete}
     boolean areSettled() {
-        return locks().isEmpty() && all.stream().allMatch(CheckedTransaction::isSettled);
+        return locks().isEmpty()
+                && cluster.checker().lineage().missingParts().isEmpty()
+                && all.stream().allMatch(CheckedTransaction::isSettled);
     }
 
     void checkOutcomes() {
@@ -141,6 +168,11 @@ public final class SimTransactions {
             throw new Violation("locks end", locks().toString());
         }
         all.forEach(CheckedTransaction::checkOutcome);
+        if (!cluster.checker().lineage().missingParts().isEmpty()) {
+            throw new Violation(
+                    "transactions are atomic",
+                    cluster.checker().lineage().missingParts() + " is missing");
+        }
     }
 
     private List<KeyLock> locks() {
@@ -172,7 +204,7 @@ public final class SimTransactions {
 
         @Override
         public PartitionId partitionOf(String key) {
-            return CheckedTransaction.partitionOf(key);
+            return cluster.partitionsOf(key, node).getLast();
         }
 
         @Override

@@ -86,7 +86,7 @@ public enum FaultKind {
         return this == MOVE_PARTITION || this == DRAIN_REPLICA || this == REBUILD_REPLICA;
     }
 
-    boolean destroysData() {
+    public boolean destroysData() {
         return switch (this) {
             case DAMAGE_CONFIRMED,
                     DAMAGE_ANY,

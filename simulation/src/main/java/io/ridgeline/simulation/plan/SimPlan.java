@@ -60,7 +60,8 @@ public record SimPlan(
 
     /// {@return whether members can leave a partition or be suspended in this run}
     public boolean changesMembers() {
-        return adaptation.mode() != AdaptationPolicy.Mode.OFF
+        return hasSplits()
+                || adaptation.mode() != AdaptationPolicy.Mode.OFF
                 || faults.stream().anyMatch(fault -> fault.kind().changesMembers());
     }
 
@@ -73,6 +74,12 @@ public record SimPlan(
     /// {@return whether some clients use transactions over several keys} No regression seed does.
     public boolean hasTransactions() {
         return Math.floorMod(seed, 15) == 11;
+    }
+
+    /// {@return whether partitions are split and merged, with clients that follow their keys} No
+    /// older regression seed does.
+    public boolean hasSplits() {
+        return Math.floorMod(seed, 20) == 14;
     }
 
     /// {@return the same plan with other faults}

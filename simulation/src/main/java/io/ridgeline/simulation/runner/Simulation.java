@@ -1,8 +1,10 @@
 package io.ridgeline.simulation.runner;
 
 import io.ridgeline.simulation.checker.Violation;
+import io.ridgeline.simulation.client.KeyClient;
 import io.ridgeline.simulation.client.QueryClient;
 import io.ridgeline.simulation.client.SimClient;
+import io.ridgeline.simulation.client.SplitOperator;
 import io.ridgeline.simulation.client.Subscriber;
 import io.ridgeline.simulation.client.TransactionClient;
 import io.ridgeline.simulation.cluster.ClientRequests;
@@ -61,9 +63,11 @@ public final class Simulation {
             for (PartitionId partition : cluster.partitions()) {
                 subscribers.add(new Subscriber(cluster, partition));
             }
-            script.accept(new ScenarioDriver(cluster, requests));
+            ScenarioDriver driver = new ScenarioDriver(cluster, requests);
+            script.accept(driver);
             new FaultInjector(cluster).heal();
             finish(cluster, liveness, requests, subscribers);
+            driver.keyClient().requireEverythingRead(liveness);
         } catch (RuntimeException | StackOverflowError e) {
             return result(cluster, e);
         }
@@ -92,7 +96,12 @@ public final class Simulation {
             long late = random.chance(0.1) ? random.between(0L, 4 * SECOND) : 0;
             cluster.queue().at(late + random.between(0L, SECOND / 10), () -> cluster.start(node));
         }
-        for (int i = 0; i < plan.clients(); i++) {
+        KeyClient keys = new KeyClient(cluster);
+        if (plan.hasSplits()) {
+            keys.start(plan.clients() * plan.appendsPerClient(), plan.faultNanos());
+            new SplitOperator(cluster).start();
+        }
+        for (int i = 0; i < plan.clients() && !plan.hasSplits(); i++) {
             new SimClient(cluster, requests, i);
             if (plan.hasTransactions()) {
                 new TransactionClient(cluster, requests, i)
@@ -126,6 +135,7 @@ public final class Simulation {
             }
         }
         finish(cluster, liveness, requests, subscribers);
+        keys.requireEverythingRead(liveness);
     }
 
     private static void finish(
@@ -134,6 +144,7 @@ public final class Simulation {
             ClientRequests requests,
             List<Subscriber> subscribers) {
         List<Integer> all = cluster.nodes().stream().map(SimNode::index).toList();
+        liveness.requireChildren();
         liveness.requireWrites(all);
         liveness.requireConvergence();
         liveness.requireReads();

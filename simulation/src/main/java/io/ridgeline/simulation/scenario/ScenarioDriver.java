@@ -16,6 +16,7 @@ import io.ridgeline.engine.message.PartitionMessage;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.checker.Violation;
+import io.ridgeline.simulation.client.KeyClient;
 import io.ridgeline.simulation.client.QueryClient;
 import io.ridgeline.simulation.client.TransactionClient;
 import io.ridgeline.simulation.cluster.ClientRequests;
@@ -57,12 +58,14 @@ public final class ScenarioDriver {
     private final SimCluster cluster;
     private final ClientRequests requests;
     private final SeededRandom random;
+    private final KeyClient keyClient;
     private final List<SimNetwork.Hold> holds = new ArrayList<>();
 
     /// @param cluster a cluster whose nodes are not started yet
     public ScenarioDriver(SimCluster cluster, ClientRequests requests) {
         this.cluster = cluster;
         this.requests = requests;
+        this.keyClient = new KeyClient(cluster);
         this.random = cluster.split("director", 0);
     }
 
@@ -102,6 +105,11 @@ public final class ScenarioDriver {
     /// {@return a client for transactions over several keys}
     TransactionClient transactionClient() {
         return new TransactionClient(cluster, requests, 0);
+    }
+
+    /// {@return the client that follows keys through splits and merges}
+    public KeyClient keyClient() {
+        return keyClient;
     }
 
     /// {@return a client for queries}
@@ -180,6 +188,17 @@ public final class ScenarioDriver {
             run(STEP / 1e9);
         }
         return true;
+    }
+
+    /// Sends a request, and requires an answer of some type.
+    <T> void awaitAnswer(Class<? extends T> type, Consumer<Consumer<T>> request) {
+        List<T> results = new ArrayList<>();
+        request.accept(results::add);
+        await("answer", 10, () -> !results.isEmpty());
+        require(
+                type.isInstance(results.getFirst()),
+                "requests get the right answer",
+                results + " instead of " + type.getSimpleName());
     }
 
     /// {@return the epoch that a node has published; 0 if there is none}
@@ -293,7 +312,7 @@ public final class ScenarioDriver {
         cluster.partitions().forEach(partition -> forceTakeover(node, partition));
     }
 
-    private void forceTakeover(SimNode node, PartitionId partition) {
+    void forceTakeover(SimNode node, PartitionId partition) {
         AdminCommand command =
                 new AdminCommand.TransferCoordinator(partition, node.id(), true, _ -> {});
         cluster.command(node, command);

@@ -1,7 +1,5 @@
 package io.ridgeline.simulation.scenario;
 
-import static io.ridgeline.simulation.scenario.ScenarioDriver.require;
-
 import io.ridgeline.engine.AppendCondition;
 import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.AppendResult.Aborted;
@@ -28,7 +26,6 @@ import io.ridgeline.simulation.plan.SyncMode;
 import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.event.StreamKey;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -274,7 +271,7 @@ final class TransactionScenarios {
     }
 
     private void commit(CheckedTransaction transaction) {
-        this.<TransactionResult>awaitAnswer(
+        driver.<TransactionResult>awaitAnswer(
                 TransactionResult.Committed.class,
                 reply -> transactions.start(b, transaction, REQUEST_NANOS, reply));
     }
@@ -282,16 +279,6 @@ final class TransactionScenarios {
     private void takeOver(SimNode node) {
         driver.forceTakeovers(node);
         driver.run(0.2);
-    }
-
-    private <T> void awaitAnswer(Class<? extends T> type, Consumer<Consumer<T>> request) {
-        List<T> results = new ArrayList<>();
-        request.accept(results::add);
-        driver.await("answer", 10, () -> !results.isEmpty());
-        require(
-                type.isInstance(results.getFirst()),
-                "requests get the right answer",
-                results + " instead of " + type.getSimpleName());
     }
 
     /// An attempt in the current epoch of a coordinator.
@@ -325,8 +312,7 @@ final class TransactionScenarios {
         }
 
         void expect(Class<? extends AppendResult> type, SimNode node, Kind kind) {
-            TransactionScenarios.this.<AppendResult>awaitAnswer(
-                    type, reply -> send(node, kind, reply));
+            driver.<AppendResult>awaitAnswer(type, reply -> send(node, kind, reply));
         }
     }
 }
