@@ -8,20 +8,20 @@ import java.util.Locale;
 import java.util.Map;
 
 /// The PostgreSQL server of one node, which stores its data there. The other nodes use files.
-final class NodeDatabase implements AutoCloseable {
+public final class NodeDatabase implements AutoCloseable {
     /// The number of the node.
-    static final int NODE = 1;
+    public static final int NODE = 1;
 
     private final TestDatabase server;
     private final Map<String, String> settings;
 
-    NodeDatabase(Path folder) {
+    public NodeDatabase(Path folder) {
         server = TestDatabase.start(folder, Map.of());
         settings = server.newSettings();
     }
 
     /// Makes a node use the database, also in commands that only get its environment.
-    void configure(Node.Launcher launcher) {
+    public void configure(Node.Launcher launcher) {
         launcher.environment("RIDGELINE_STORAGE_TYPE", "postgres");
         settings.forEach((key, value) ->
                 launcher.environment(

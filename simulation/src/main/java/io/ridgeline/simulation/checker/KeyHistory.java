@@ -191,7 +191,7 @@ public final class KeyHistory {
 
     /// {@return the last chosen version; −1 if there is none}
     public long lastVersion() {
-        return events.size() - 1;
+        return events.size() - 1L;
     }
 
     /// {@return the last version that was acknowledged or read; −1 if there is none}
