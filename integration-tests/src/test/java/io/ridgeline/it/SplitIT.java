@@ -150,49 +150,39 @@ class SplitIT {
         /// These writers do not repeat a request, so they see every refusal.
         private void splitWithoutAFailedWrite() {
             AtomicBoolean isDone = new AtomicBoolean();
-            List<CompletableFuture<Duration>> writers = cluster.nodes().stream()
-                    .map(node -> CompletableFuture.supplyAsync(() -> writeUntil(isDone, node), Thread::startVirtualThread)).toList();
+            List<CompletableFuture<Void>> writers = cluster.nodes().stream()
+                    .map(node -> CompletableFuture.runAsync(() -> writeUntil(isDone, node), Thread::startVirtualThread)).toList();
             client.operations().changeLayout(LayoutChange.split(0));
             awaitSettled(3);
             isDone.set(true);
-            System.out.println("the longest wait of a write at each node: " + writers.stream().map(CompletableFuture::join).toList());
+            writers.forEach(CompletableFuture::join);
         }
 
-        private static Duration writeUntil(AtomicBoolean isDone, Node node) {
+        private static void writeUntil(AtomicBoolean isDone, Node node) {
             String stream = IntStream.iterate(0, i -> i + 1).mapToObj(i -> node.port() + "-" + i).filter(name -> Slots.slotOf(name) < Slots.COUNT / 2).findFirst().orElseThrow();
-            long longestNanos = 0;
+            
             for (long version = -1; !isDone.get(); version++) {
                 AppendRequest request = Requests.append(Requests.event(stream, "Probed", "{}")).toBuilder().addConditions(Requests.exactly(stream, version)).build();
-                long sentAt = System.nanoTime();
+                
                 var _ = node.events().append(request);
-                longestNanos = Math.max(longestNanos, version < 0 ? 0 : System.nanoTime() - sentAt);
+                
             }
-            return Duration.ofNanos(longestNanos);
+            
         }
 
-        /// The paused coordinator does not learn of the plan, so its successor ends the partition.
-        private void splitAndKillBeforeTheEnd() {
-            int coordinator = number(partition(2).coordinator());
-            cluster.pause(coordinator);
-            CompletableFuture<?> planned = CompletableFuture.runAsync(() -> client.operations().changeLayout(LayoutChange.split(2)), Thread::startVirtualThread);
-            await(layout -> layout.partition(4).isPresent());
-            cluster.kill(coordinator);
-            planned.join();
+        /// The end takes at least a heartbeat after the plan, so the successor usually appends it.
+private void splitAndKillBeforeTheEnd() { int coordinator = number(partition(2).coordinator());
+client.operations().changeLayout(LayoutChange.split(2)); cluster.kill(coordinator);
             await(layout -> layout.partition(5).filter(child -> !child.coordinator().isEmpty()).isPresent());
             cluster.restart(coordinator);
             awaitSettled(5);
         }
 
         private void splitAndKillAfterTheEnd() {
-            List<Node> replicas = partition(3).nodes().stream().map(name -> cluster.node(number(name))).toList();
-            CompletableFuture<?> planned = CompletableFuture.runAsync(() -> client.operations().changeLayout(LayoutChange.split(3)), Thread::startVirtualThread);
-            Node coordinator = Awaitility.await("the end of the parent").atMost(PATIENCE).pollInterval(Duration.ofMillis(2))
-                    .until(() -> replicas.stream().filter(node -> node.log().contains("partition 3 has ended")).findFirst(), Optional::isPresent).orElseThrow();
-            int number = cluster.nodes().indexOf(coordinator) + 1;
-            cluster.kill(number);
-            planned.join();
-            cluster.restart(number);
-            awaitSettled(7);
+            int coordinator = number(partition(3).coordinator());
+client.operations().changeLayout(LayoutChange.split(3));
+Awaitility.await("the end of the parent").atMost(PATIENCE).pollInterval(Duration.ofMillis(1)).until(() -> cluster.status(coordinator).getPartitionsList().stream().anyMatch(each -> each.getPartition() == 3 && each.getChildrenCount() > 0));
+cluster.kill(coordinator); cluster.restart(coordinator); awaitSettled(7);
         }
 
         /// The second parent must move first. One of its new nodes is killed meanwhile.

@@ -52,7 +52,7 @@ final class SplitPlanner {
         PartitionId lower =
                 request.hasFirstChild() ? unused("first_child", request.getFirstChild()) : next();
         List<NodeId> nodes = layout.nodesOf(parent);
-        // Another node coordinates the second child, which spreads the load at once.
+        // Another node is to coordinate the second child, which spreads the load.
         List<NodeId> rotated = new ArrayList<>(nodes);
         Collections.rotate(rotated, -1);
         return layout.withChildren(
