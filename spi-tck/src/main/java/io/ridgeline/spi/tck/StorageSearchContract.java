@@ -7,10 +7,14 @@ import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Tag;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
+import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.storage.support.Term;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -189,6 +193,64 @@ public abstract sealed class StorageSearchContract extends StorageReadContract
             assertThat(all.sequences()).hasSize(3_001);
             assertThat(all.examined()).isLessThan(3_100);
             assertThat(all.examinedMax()).isLessThanOrEqualTo(1_100);
+        }
+    }
+
+    /// In the child of a split or merge, a stream continues the versions of its parent.
+    @Nested
+    class StreamsThatBeganInAnotherLog {
+        private final StreamKey stream = new StreamKey(KEY, KEY);
+
+        @Test
+        void areFoundIfTheyBeginEarly() {
+            appendAndFind(5);
+        }
+
+        @Test
+        void areFoundIfTheyBeginJustBeforeTheirTypesAreIndexed() {
+            appendAndFind(Term.STREAM_HEAD_EVENTS - 2);
+        }
+
+        @Test
+        void areFoundIfTheyBeginLate() {
+            appendAndFind(5_000);
+        }
+
+        private void appendAndFind(long firstVersion) {
+            for (int i = 0; i < 4; i++) {
+                Transaction transaction =
+                        Transaction.of(KEY, List.of(event(KEY, "T" + i % 2, List.of(COMMON), 1)));
+                transaction.assign(i, new long[] {firstVersion + i});
+                log.append(Entry.of(P, new LogPosition(i + 1, 1), transaction));
+            }
+            find(firstVersion);
+            persist();
+            find(firstVersion);
+        }
+
+        private void find(long firstVersion) {
+            assertThat(log.lastVersion(stream)).isEqualTo(firstVersion + 3);
+            assertThat(indexes(0, Direction.FORWARD)).containsExactly(1L, 2L, 3L, 4L);
+            assertThat(indexes(firstVersion + 2, Direction.FORWARD)).containsExactly(3L, 4L);
+            assertThat(indexes(Long.MAX_VALUE, Direction.BACKWARD)).containsExactly(4L, 3L, 2L, 1L);
+            assertThat(indexes(firstVersion - 1, Direction.BACKWARD)).isEmpty();
+            assertThat(search(List.of(), List.of(), -1).sequences())
+                    .containsExactly(0L, 1L, 2L, 3L);
+            assertThat(search(List.of("T1"), List.of(), -1).sequences()).containsExactly(1L, 3L);
+            assertThat(search(List.of("T0"), List.of(COMMON), 0).sequences()).containsExactly(2L);
+        }
+
+        private List<Long> indexes(long version, Direction direction) {
+            List<Long> indexes = new ArrayList<>();
+            for (List<Entry> page = log.reader().stream(stream, version, direction, 4, 1);
+                    !page.isEmpty(); ) {
+                indexes.add(page.getFirst().index());
+                long next =
+                        page.getFirst().transaction().firstVersion(0)
+                                + (direction == Direction.FORWARD ? 1 : -1);
+                page = log.reader().stream(stream, next, direction, 4, 1);
+            }
+            return indexes;
         }
     }
 

@@ -69,8 +69,9 @@ final class OpenSegment implements AutoCloseable {
     ///
     /// @throws Disk.FullException if there is not enough space up to the offset
     void allocate(int end) throws IOException {
-// The reserve grows with the number of partitions, and can outgrow a segment that exists already.
-ensureCapacity(end);
+        // The reserve grows with the number of partitions, and can outgrow a segment that exists
+        // already.
+        ensureCapacity(end);
         while (allocatedEnd < end) {
             int chunk = Math.min(ZEROS.capacity(), capacity - allocatedEnd);
             int needed = Math.min(chunk, end - allocatedEnd);

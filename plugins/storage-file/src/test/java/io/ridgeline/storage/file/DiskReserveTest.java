@@ -18,7 +18,8 @@ class DiskReserveTest {
     @Test
     void outgrowsAPreallocatedSegmentWhenPartitionsAreAdded() {
         SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
-        LogBucket bucket = FileStorage.open(disk, OPTIONS, new NodeId("a"), UUID::randomUUID).bucket(0);
+        LogBucket bucket =
+                FileStorage.open(disk, OPTIONS, new NodeId("a"), UUID::randomUUID).bucket(0);
         PartitionId first = new PartitionId(0);
         PartitionLog log = bucket.open(first);
 
