@@ -351,7 +351,8 @@ public final class Replication {
             sendWrite(progress, entries);
         }
         boolean silent = progress.resendAt == Long.MAX_VALUE;
-        boolean tellEnd = progress.level ? progress.probe : progress.acked < last;
+        // A new process may have less than its node has acknowledged.
+        boolean tellEnd = progress.probe || (!progress.level && progress.acked < last);
         if (silent && tellEnd) {
             sendEnd(progress);
         }

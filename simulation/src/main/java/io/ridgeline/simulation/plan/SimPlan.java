@@ -79,7 +79,7 @@ public record SimPlan(
     /// {@return whether partitions are split and merged, with clients that follow their keys} No
     /// older regression seed does.
     public boolean hasSplits() {
-        return Math.floorMod(seed, 20) == 14;
+        return Math.floorMod(seed, 60) == 34;
     }
 
     /// {@return the same plan with other faults}

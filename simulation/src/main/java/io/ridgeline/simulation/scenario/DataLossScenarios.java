@@ -1,6 +1,7 @@
 package io.ridgeline.simulation.scenario;
 
 import io.ridgeline.engine.PartitionStatus.Degradation;
+import io.ridgeline.engine.message.Sync;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
 import io.ridgeline.simulation.cluster.SimNode;
@@ -13,6 +14,11 @@ final class DataLossScenarios {
 
     static List<Scenario> all() {
         return List.of(
+                new Scenario(
+                        "H7: a replica restarts while it copies an idle partition",
+                        List.of("PROBE_NEW_PROCESS"),
+                        new Scenario.Setup(3, 0, SyncMode.BLOCKING, true),
+                        DataLossScenarios::restartDuringCopy),
                 new Scenario(
                         "C9: a takeover request is held past a wipe",
                         List.of("RECOUNT_AFTER_ADOPTION"),
@@ -210,5 +216,24 @@ final class DataLossScenarios {
         driver.await("takeover by the undamaged replica", 10, () -> driver.coordinates(c));
         driver.appendAcknowledged(c);
         driver.endHolds();
+    }
+
+    /// The coordinator still has the acknowledgements of the old disk, and no write shows the gap.
+    private static void restartDuringCopy(ScenarioDriver driver) {
+        SimNode coordinator = driver.startUpgraded();
+        SimNode replaced = driver.otherThan(coordinator);
+        for (int i = 0; i < 40; i++) {
+            driver.appendAcknowledged(coordinator);
+        }
+        driver.run(1);
+        driver.hold(
+                coordinator, replaced, Sync.PartitionSyncResponse.class, ScenarioDriver.FOREVER);
+        driver.wipe(replaced);
+        driver.start(replaced);
+        driver.run(1);
+        driver.crash(replaced);
+        driver.endHolds();
+        driver.start(replaced);
+        driver.await("readmission", 30, () -> driver.isVoter(replaced));
     }
 }
