@@ -31,7 +31,7 @@ public record Lineage(SortedMap<Integer, List<Integer>> parents) {
     /// {@return the partitions without children, which take the writes}
     public SortedSet<Integer> live() {
         SortedSet<Integer> live = partitions();
-        parents.values().forEach(own -> own.forEach(live::remove));
+        parents.values().forEach(own -> live.removeAll(own));
         return live;
     }
 

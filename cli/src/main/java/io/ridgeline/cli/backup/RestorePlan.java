@@ -61,7 +61,8 @@ public final class RestorePlan {
             BackupPoint point = backup.point(partition);
             // The trims after an end repeat those of descendants.
             return point.hasEndSequence()
-                            && lineage.childrenOf(partition).stream().noneMatch(last::containsKey)
+                            && lineage.childrenOf(partition).stream()
+                                    .noneMatch(child -> last.containsKey(child))
                     ? Math.min(sequence, point.getEndSequence())
                     : sequence;
         });

@@ -68,7 +68,7 @@ final class Successions {
         all().stream()
                 .filter(each -> layout.partition(each.children().getFirst()).isEmpty())
                 .findFirst()
-                .filter(next -> next.parents().stream().allMatch(lineage.founding()::contains))
+                .filter(next -> lineage.founding().containsAll(next.parents()))
                 .ifPresent(next -> cluster.planLayout(next.change()));
     }
 

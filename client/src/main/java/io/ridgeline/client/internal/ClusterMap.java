@@ -225,7 +225,7 @@ public final class ClusterMap {
         return lineage.partitions();
     }
 
-    /// {@return the splits and merges} It is the same object until there is a new one.
+    /// {@return the splits and merges}
     public Lineage lineage() {
         return lineage;
     }

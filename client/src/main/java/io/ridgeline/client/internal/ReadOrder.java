@@ -42,7 +42,8 @@ final class ReadOrder {
 
     /// {@return whether [#takeDue] may find partitions that it has not found before}
     boolean hasChanged(ClusterMap map) {
-        return map.lineage() != reviewedMap.lineage() || cursor.ends().count() != reviewedEnds;
+        return !map.lineage().equals(reviewedMap.lineage())
+                || cursor.ends().count() != reviewedEnds;
     }
 
     /// {@return the partitions to begin now} Each is returned once.
