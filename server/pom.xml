@@ -53,6 +53,18 @@
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-transport-libp2p</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-schema-json</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-schema-avro</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-schema-protobuf</artifactId>
+    </dependency>
     <!-- With epoll, a round trip takes fewer system calls. -->
     <dependency>
       <groupId>io.netty</groupId>

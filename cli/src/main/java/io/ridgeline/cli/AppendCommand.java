@@ -99,6 +99,9 @@ final class AppendCommand implements Callable<Integer> {
             description = "The media type of data that is not JSON, which is then not checked.")
     @Nullable String contentType;
 
+    @Option(names = "--schema-id", paramLabel = "N", description = "The id of the data's schema.")
+    int schemaId;
+
     @SuppressWarnings("NullAway.Init") // set by picocli
     AppendCommand() {}
 
@@ -144,7 +147,7 @@ final class AppendCommand implements Callable<Integer> {
 
     private EventData event() throws IOException {
         byte[] bytes = data();
-        EventData event = EventData.of(type, contentTypeOf(bytes), bytes);
+        EventData event = EventData.of(type, contentTypeOf(bytes), bytes).withSchemaId(schemaId);
         if (id != null) {
             event = event.withId(uuid(id));
         }

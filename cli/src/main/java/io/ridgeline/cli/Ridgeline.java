@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
             StreamsCommand.class,
             SubscribeCommand.class,
             TrimCommand.class,
+            SchemaCommand.class,
             StatusCommand.class,
             HealthCommand.class,
             SubscribersCommand.class,

@@ -66,6 +66,11 @@ public enum ErrorCode {
     UPGRADE_REQUIRED,
     /// A transaction over several keys has kept the partition key locked.
     LOCKED,
+    /// The data of an event does not match its schema, or the schema is not registered. The details
+    /// `id`, `type` and `schema_id` name them.
+    SCHEMA_MISMATCH,
+    /// A new schema lacks the [Compatibility] that its event type needs.
+    SCHEMA_INCOMPATIBLE,
     /// No server could be reached, or the connection was lost.
     UNAVAILABLE,
     /// The client was closed, or an earlier transaction of an [Appender] failed.

@@ -16,6 +16,8 @@ import static io.ridgeline.api.v1.RecordedEvent.TAGS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.TYPE_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.VERSION_FIELD_NUMBER;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.client.internal.Cursor;
@@ -288,6 +290,22 @@ public final class RecordedEvent {
     }
 
     /// {@return a short description for logs}
+    /// {@return the same event with the data of another schema}
+    RecordedEvent withData(int otherSchemaId, byte[] otherData) {
+        try {
+            byte[] other =
+                    io.ridgeline.api.v1.RecordedEvent.newBuilder()
+                            .mergeFrom(message, offset, length)
+                            .setSchemaId(otherSchemaId)
+                            .setData(ByteString.copyFrom(otherData))
+                            .build()
+                            .toByteArray();
+            return new RecordedEvent(other, 0, other.length);
+        } catch (InvalidProtocolBufferException e) {
+            throw RidgelineException.malformed(e, Outcome.NOTHING_HAPPENED);
+        }
+    }
+
     @Override
     public String toString() {
         return type()

@@ -322,6 +322,11 @@ public final class RidgelineClient implements AutoCloseable {
         return new Monitoring(unaryCalls);
     }
 
+    /// {@return the schema registry}
+    public Schemas schemas() {
+        return new Schemas(unaryCalls, nodes);
+    }
+
     /// {@return the calls for backup and restore}
     public Backups backups() {
         return new Backups(unaryCalls, nodes);

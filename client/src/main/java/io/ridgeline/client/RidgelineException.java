@@ -40,7 +40,7 @@ public abstract sealed class RidgelineException extends RuntimeException
         return switch (failure.code()) {
             case VERSION_CONFLICT -> new VersionConflictException(failure);
             case QUERY_CONFLICT -> new QueryConflictException(failure);
-            case CONDITION_TOO_WIDE, POSITION_INVALID ->
+            case CONDITION_TOO_WIDE, POSITION_INVALID, SCHEMA_MISMATCH, SCHEMA_INCOMPATIBLE ->
                     failure.outcome() == Outcome.UNKNOWN
                             ? new IndeterminateException(failure)
                             : new InvalidRequestException(failure);

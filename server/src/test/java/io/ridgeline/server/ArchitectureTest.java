@@ -27,7 +27,8 @@ class ArchitectureTest {
         "io.ridgeline.storage..",
         "io.ridgeline.transport..",
         "io.ridgeline.topology..",
-        "io.ridgeline.quorum.."
+        "io.ridgeline.quorum..",
+        "io.ridgeline.schema.."
     };
 
     @ArchTest

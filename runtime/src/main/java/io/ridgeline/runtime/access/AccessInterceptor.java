@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.access;
 
+import io.ridgeline.api.v1.SchemaRegistryGrpc;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -120,6 +121,10 @@ public final class AccessInterceptor implements ServerInterceptor {
             return Permission.WRITE;
         } else if (EventStoreGrpc.SERVICE_NAME.equals(method.getServiceName())) {
             return Permission.READ;
+        } else if (SchemaRegistryGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+            // The call itself checks that its user has a role.
+            boolean isList = name.equals(SchemaRegistryGrpc.getListSchemasMethod().getFullMethodName());
+            return isList ? null : Permission.OPERATE;
         }
         return AdminGrpc.SERVICE_NAME.equals(method.getServiceName()) ? Permission.OPERATE : null;
     }

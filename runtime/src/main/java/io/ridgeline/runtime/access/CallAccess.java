@@ -62,7 +62,8 @@ public final class CallAccess {
 
     /// {@return whether the call may see an event}
     public boolean canSee(Events event) {
-        return StreamPrefixes.match(user.streamPrefixes(), event);
+        return !event.stream().equals(InternalStreams.SCHEMAS)
+ && StreamPrefixes.match(user.streamPrefixes(), event);
     }
 
     /// {@return whether the call may see a stream}
@@ -76,6 +77,17 @@ public final class CallAccess {
     public void requireStream(String stream) {
         if (!user.mayAccess(stream)) {
             throw new RefusedException(refuse(stream));
+        }
+    }
+
+    /// Checks that the user has any role.
+    ///
+    /// @param method the name of the method, for the error
+    /// @throws RefusedException if not
+    public void requireAnyRole(String method) {
+        if (!user.has(Permission.READ) && !user.has(Permission.OPERATE)) {
+            throw new RefusedException(
+                    deny(AccessRefusals.missingRole(user.name(), method, Role.READER + " or " + Role.OPERATOR)));
         }
     }
 

@@ -1,5 +1,8 @@
 package io.ridgeline.runtime.append;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import io.ridgeline.api.v1.ErrorCode;
 import io.grpc.stub.StreamObserver;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.engine.AppendResult;
@@ -32,6 +35,7 @@ final class AppendAcrossCall {
     private final AdmissionControl admission;
     private final DriverThread driver;
     private final StreamObserver<EncodedMessage> response;
+    private final CallAccess access = CallAccess.current();
 
     AppendAcrossCall(
             AppendRouter router,
@@ -46,10 +50,13 @@ final class AppendAcrossCall {
 
     void start(byte[] message, long callDeadlineNanos) {
         try {
-            start(
-                    AppendRequestParser.parseParts(
-                            message, router.limits(), System.currentTimeMillis() * 1_000),
-                    callDeadlineNanos);
+            AppendRequestParser.ParsedParts request =
+                    AppendRequestParser.parseParts(message, router.limits(), System.currentTimeMillis() * 1_000);
+            if (router.schemas().isNeeded(request.parts())) {
+                validate(request, callDeadlineNanos);
+            } else {
+                start(request, callDeadlineNanos);
+            }
         } catch (MalformedProtoException e) {
             refuse(Refusal.invalid("message", "is not an AppendAcrossRequest: " + e.getMessage()));
         } catch (RefusedException e) {
@@ -57,13 +64,32 @@ final class AppendAcrossCall {
         }
     }
 
+    private void validate(AppendRequestParser.ParsedParts request, long callDeadlineNanos) {
+        CompletableFuture<?> _ =
+                router.schemas()
+                        .check(request.parts())
+                        .thenAccept(checked ->
+                                start(new AppendRequestParser.ParsedParts(checked, request.timeoutMillis()), callDeadlineNanos))
+                        .whenComplete((_, failure) -> {
+                            if (failure != null) {
+                                refuse(
+                                        failure.getCause() instanceof RefusedException refused
+                                                ? refused.refusal()
+                                                : Refusal.of(ErrorCode.INTERNAL, "internal error: " + failure));
+                            }
+                        });
+    }
+
     private void start(AppendRequestParser.ParsedParts request, long callDeadlineNanos) {
         List<Part> parts = new ArrayList<>();
         for (ParsedAppend part : request.parts()) {
+            if (part.refusal() != null) {
+                throw new RefusedException(part.refusal());
+            }
             Transaction events = Objects.requireNonNull(part.transaction());
             // A lock holds up all streams of the key.
-            CallAccess.current().requireStream(events.partitionKey());
-            Refusal refusal = router.check(part, events, CallAccess.current());
+            access.requireStream(events.partitionKey());
+            Refusal refusal = router.check(part, events, access);
             if (refusal != null) {
                 throw new RefusedException(refusal);
             }
@@ -97,9 +123,17 @@ final class AppendAcrossCall {
                         case TransactionResult.Committed committed ->
                                 answer(keys, committed.byKey());
                         case TransactionResult.Failed failed ->
-                                refuse(AppendRefusals.of(failed.reason(), router.addresses()));
+                                refuse(refusalOf(failed.reason(), request.parts()));
                     }
                 });
+    }
+
+    private Refusal refusalOf(AppendResult reason, List<ParsedAppend> parts) {
+        return parts.stream()
+                .filter(_ -> reason instanceof AppendResult.VersionConflict)
+                .flatMap(part -> Stream.ofNullable(part.mismatch()))
+                .findFirst()
+                .orElseGet(() -> AppendRefusals.of(reason, router.addresses()));
     }
 
     private void answer(List<String> keys, Map<String, AppendResult.Appended> byKey) {

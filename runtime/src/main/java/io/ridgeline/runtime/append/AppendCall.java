@@ -64,11 +64,20 @@ final class AppendCall extends ServerCall.Listener<byte[]> {
             close(Refusal.invalid("message", "is not an AppendRequest: " + e.getMessage()));
             return;
         }
-        AppendRouter.RoutedAppends routed =
-                router.route(List.of(parsed), access, deadlineNanos, this::answer);
+        List<ParsedAppend> appends = List.of(parsed);
+        if (router.schemas().isNeeded(appends)) {
+            CallFailure.endOnFailure(call, router.schemas().check(appends).thenAccept(this::submit));
+        } else {
+            submit(appends);
+        }
+    }
+
+    private void submit(List<ParsedAppend> appends) {
+        AppendRouter.RoutedAppends routed = router.route(appends, access, deadlineNanos, this::answer);
         pending = routed.appends().getFirst();
+        boolean isRefused = routed.hasRefusals();
         routed.submit();
-        if (pending.isAnswered() && pending.refusal() != null) {
+        if (isRefused) {
             answer();
         }
     }

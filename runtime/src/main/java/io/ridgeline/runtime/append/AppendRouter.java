@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.append;
 
+import io.ridgeline.runtime.schema.SchemaValidator;
 import io.grpc.ServerCall;
 import io.grpc.stub.StreamObserver;
 import io.ridgeline.engine.AppendResult;
@@ -44,6 +45,7 @@ public final class AppendRouter {
     private final Function<NodeId, String> addresses;
     private final RemoteNodes remoteNodes;
     private final UnreadResponses unreadResponses;
+    private final SchemaValidator schemas;
     private final AdmissionControl admission;
     private final DriverThread driver;
     private final int callAppendsMax;
@@ -63,6 +65,7 @@ public final class AppendRouter {
             Function<NodeId, String> addresses,
             RemoteNodes remoteNodes,
             UnreadResponses unreadResponses,
+            SchemaValidator schemas,
             MemoryShare memory,
             int callAppendsMax,
             long callBytesMax) {
@@ -71,6 +74,7 @@ public final class AppendRouter {
         this.addresses = addresses;
         this.remoteNodes = remoteNodes;
         this.unreadResponses = unreadResponses;
+        this.schemas = schemas;
         this.admission = new AdmissionControl(memory);
         this.driver = new DriverThread(partitions);
         this.callAppendsMax = callAppendsMax;
@@ -130,6 +134,10 @@ public final class AppendRouter {
     /// {@return the number of appends that wait for a shard or for their confirmation}
     public int pendingAppends() {
         return admission.appends();
+    }
+
+    SchemaValidator schemas() {
+        return schemas;
     }
 
     AppendLimits limits() {
@@ -193,7 +201,9 @@ public final class AppendRouter {
         Routing routing = new Routing(access, deadlineNanos, onAnswered);
         List<PendingAppend> pending = new ArrayList<>(appends.size());
         for (ParsedAppend append : appends) {
-            pending.add(routing.route(append));
+            PendingAppend routed = routing.route(append);
+routed.setMismatch(append.mismatch());
+pending.add(routed);
         }
         return new RoutedAppends(pending, routing.batches.values());
     }

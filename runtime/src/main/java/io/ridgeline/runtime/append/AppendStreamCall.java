@@ -53,6 +53,10 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
     /// Whether the call reads no requests until enough appends are answered.
     private volatile boolean paused;
 
+    /// Whether a request is with the [io.ridgeline.runtime.schema.SchemaValidator]. The call reads
+    /// the next one afterwards, which keeps their order.
+    private volatile boolean validating;
+
     /// The status that ends the call once everything is answered; null while the client may send
     /// more.
     private volatile @Nullable Status finalStatus;
@@ -101,6 +105,29 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
             endWith(Refusal.invalid("appends", "is empty"));
             return;
         }
+        if (router.schemas().isNeeded(parsed)) {
+            validate(parsed);
+        } else {
+            submit(parsed);
+        }
+    }
+
+    private void validate(List<ParsedAppend> parsed) {
+        validating = true;
+        if (tracked != null && !tracked.pause()) {
+            endWith(RequestLimiter.overloaded());
+        }
+        CallFailure.endOnFailure(call, router.schemas().check(parsed).thenAccept(this::onValidated));
+    }
+
+    private void onValidated(List<ParsedAppend> checked) {
+        if (tracked != null) {
+            tracked.resume();
+        }
+        submit(checked);
+    }
+
+    private void submit(List<ParsedAppend> parsed) {
         AppendRouter.RoutedAppends routed =
                 router.route(parsed, access, deadlineNanos, this::drain);
         long bytes = 0;
@@ -111,6 +138,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         long waitingBytes = unansweredBytes.addAndGet(bytes);
         boolean hasRefusals = routed.hasRefusals();
         pending.addAll(routed.appends());
+        validating = false;
         routed.submit();
         boolean pause = waiting >= router.callAppendsMax() || waitingBytes >= router.callBytesMax();
         if (pause) {
@@ -191,7 +219,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
             unread.onRead();
         }
         Status status = finalStatus;
-        if (status != null && pending.isEmpty() && !closed && !cancelled) {
+        if (status != null && !validating && pending.isEmpty() && !closed && !cancelled) {
             closed = true;
             call.close(status, finalTrailers);
         }

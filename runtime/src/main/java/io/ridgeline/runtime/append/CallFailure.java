@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.append;
 
+import java.util.concurrent.CompletableFuture;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -24,5 +25,15 @@ final class CallFailure {
         } catch (IllegalStateException e) {
             LOG.debug("the call was closed already", e);
         }
+    }
+
+    /// Ends a call if a step on another thread fails.
+    static void endOnFailure(ServerCall<?, ?> call, CompletableFuture<?> step) {
+        CompletableFuture<?> _ =
+                step.whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        end(call, new IllegalStateException("cannot submit checked appends", failure));
+                    }
+                });
     }
 }

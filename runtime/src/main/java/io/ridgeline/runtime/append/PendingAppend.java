@@ -19,6 +19,9 @@ final class PendingAppend implements Consumer<AppendResult> {
     private volatile @Nullable AppendResult result;
     private volatile @Nullable Refusal refusal;
 
+    /// Set before the append is submitted.
+    private @Nullable Refusal mismatch;
+
     /// An append that a shard will answer.
     ///
     /// @param forwardedPartition its partition if another node coordinates it, else null
@@ -41,6 +44,11 @@ final class PendingAppend implements Consumer<AppendResult> {
         this.forwardedPartition = null;
         this.forwarded = null;
         this.refusal = refusal;
+    }
+
+    /// Sets the error that replaces a version conflict; null for none.
+    void setMismatch(@Nullable Refusal reason) {
+        mismatch = reason;
     }
 
     @Override
@@ -73,6 +81,6 @@ final class PendingAppend implements Consumer<AppendResult> {
     }
 
     @Nullable Refusal refusal() {
-        return refusal;
+        return mismatch != null && result instanceof AppendResult.VersionConflict ? mismatch : refusal;
     }
 }

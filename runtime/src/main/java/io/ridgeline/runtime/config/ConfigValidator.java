@@ -39,6 +39,11 @@ final class ConfigValidator {
                 "replace-after",
                 config.replaceAfter().toString(),
                 "1s to 365d");
+        require(
+                List.of("off", "warn", "enforce").contains(config.schema().validation()),
+                "schema.validation",
+                config.schema().validation(),
+                "off, warn or enforce");
         check(config.tls());
         check(config.auth());
         check(config.limits());

@@ -79,7 +79,9 @@ public final class NodeConfiguration {
         values = mapped();
         ConfigValidator.check(values);
         for (ProviderKind kind : ProviderKind.values()) {
-            selectedProvider(kind);
+            if (kind != ProviderKind.SCHEMA) {
+selectedProvider(kind);
+}
         }
     }
 
@@ -255,17 +257,21 @@ public final class NodeConfiguration {
 
     /// {@return whether a provider is selected}
     public boolean isSelected(InstalledProvider provider) {
-        return selectedId(provider.kind()).equals(provider.id());
+        return provider.kind() == ProviderKind.SCHEMA || selectedId(provider.kind()).equals(provider.id());
     }
 
     /// {@return the selected provider of a kind}
     ///
     /// @param type the SPI interface of the kind
     public <P extends Provider> SelectedProvider<P> provider(ProviderKind kind, Class<P> type) {
-        return new SelectedProvider<>(
-                selectedProvider(kind),
-                type,
-                providerContext(kind),
+        return provider(selectedProvider(kind), type);
+    }
+
+    /// {@return an installed provider with its configuration}
+    ///
+    /// @param type the SPI interface of its kind
+    public <P extends Provider> SelectedProvider<P> provider(InstalledProvider installed, Class<P> type) {
+        return new SelectedProvider<>(installed, type, providerContext(installed),
                 values.timings().pluginStart());
     }
 
@@ -287,13 +293,17 @@ public final class NodeConfiguration {
             case TRANSPORT -> values.transport().type();
             case TOPOLOGY -> values.topology().type();
             case QUORUM -> values.quorum().type();
+            case SCHEMA -> throw new IllegalArgumentException("all schema formats are active");
         };
     }
 
     /// {@return the context for the selected provider of a kind}
     ProviderContext providerContext(ProviderKind kind) {
-        InstalledProvider provider = selectedProvider(kind);
-        String prefix = kind.prefix(provider.id());
+        return providerContext(selectedProvider(kind));
+    }
+
+    private ProviderContext providerContext(InstalledProvider provider) {
+        String prefix = provider.kind().prefix(provider.id());
         SortedMap<String, String> own = new TreeMap<>();
         for (ConfigKey key : provider.keys()) {
             Given value = given.get(prefix + "." + key.name());

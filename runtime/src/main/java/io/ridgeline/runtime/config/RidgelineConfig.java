@@ -116,6 +116,9 @@ public interface RidgelineConfig {
     /// The continuous verification of the data of this node.
     Scrub scrub();
 
+    /// The schemas of events.
+    Schema schema();
+
     /// Health findings and metrics.
     Monitoring monitoring();
 
@@ -136,6 +139,14 @@ public interface RidgelineConfig {
 
     /// The number of replicas that must agree.
     Quorum quorum();
+
+    /// The schemas of events.
+    interface Schema {
+        /// The treatment of an appended event that does not match its schema: `off` does not check,
+        /// `warn` logs and counts it, and `enforce` refuses it. Use the same value on all nodes.
+        @WithDefault("off")
+        String validation();
+    }
 
     /// Encryption.
     interface Tls {

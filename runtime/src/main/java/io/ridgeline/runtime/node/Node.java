@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.node;
 
+import io.ridgeline.runtime.schema.SchemaRegistry;
 import io.ridgeline.runtime.append.AppendRouter;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.config.NodeConfiguration;
@@ -50,6 +51,7 @@ public final class Node {
     private final AppendRouter appends;
     private final ReadService reads;
     private final Scrubber scrubber;
+    private final SchemaRegistry schemas;
     private volatile @Nullable RunningNode running;
     private volatile boolean hasBeenReady;
     private long startedNanos;
@@ -78,6 +80,7 @@ public final class Node {
         RidgelineConfig.Limits limits = values.limits();
         scrubber = new Scrubber(values.scrub().rate().asLongValue(), values.scrub().pause());
         remoteNodes = new RemoteNodes(RemoteSettings.of(values.faultTolerance()));
+        schemas = new SchemaRegistry(values.schema().validation(), memory.share(MemoryUse.APPENDS));
         appends =
                 new AppendRouter(
                         this::partitions,
@@ -85,6 +88,7 @@ public final class Node {
                         this::clientAddress,
                         remoteNodes,
                         unreadResponses,
+schemas.validator(),
                         memory.share(MemoryUse.APPENDS),
                         limits.callAppends(),
                         limits.callBytes().asLongValue());
@@ -135,6 +139,11 @@ public final class Node {
     /// {@return the entry point for reads and subscriptions}
     public ReadService reads() {
         return reads;
+    }
+
+    /// {@return the schema registry}
+    public SchemaRegistry schemas() {
+        return schemas;
     }
 
     /// {@return the other nodes that requests were sent to}
@@ -234,6 +243,7 @@ public final class Node {
                 new StorageMarker(
                         configuration.dataFolder(), configuration.values().storage().type());
         marker.check();
+        schemas.createFormats(configuration);
         EventStorage storage =
                 configuration
                         .provider(ProviderKind.STORAGE, EventStorageProvider.class)
@@ -285,6 +295,8 @@ public final class Node {
         RunningNode started =
                 new NodeStartup(configuration, listener, this::addPartition, storage, memory)
                         .start(onWaitingForFounders);
+        schemas.start(configuration.node(), started::partitions, reads, started::sendBulk, this::clientAddress);
+        started.onSchemaMessage(schemas::onMessage);
         startedNanos = System.nanoTime();
         Consumer<RuntimeException> action;
         synchronized (this) {
@@ -310,6 +322,7 @@ public final class Node {
         }
         stopping = true;
         scrubber.stop();
+        schemas.close();
         appends.stop();
         reads.stop();
         interruptStart();

@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.node;
 
+import java.util.function.BiConsumer;
+import io.ridgeline.runtime.schema.SchemaRegistry;
 import io.ridgeline.engine.message.FrameReader;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.runtime.cluster.ClockOffsets;
@@ -44,6 +46,7 @@ final class PeerMessageDispatcher implements MessageHandler {
     private volatile List<ShardLoop> loops = List.of();
     private volatile @Nullable ReplicaSurvey survey;
     private volatile @Nullable PartitionTable partitions;
+    private volatile BiConsumer<NodeId, ByteBuffer> schemas = (_, _) -> {};
 
     /// The malformed messages of a peer.
     private static final class MalformedMessages {
@@ -73,6 +76,10 @@ final class PeerMessageDispatcher implements MessageHandler {
             loops = List.copyOf(started);
             connected.forEach(this::notifyConnected);
         }
+    }
+
+    void onSchemaMessage(BiConsumer<NodeId, ByteBuffer> receiver) {
+        schemas = receiver;
     }
 
     ClockOffsets clocks() {
@@ -106,6 +113,7 @@ final class PeerMessageDispatcher implements MessageHandler {
                 case ReplicaSurvey.KIND ->
                         Optional.ofNullable(survey).ifPresent(it -> it.onMessage(from, message));
                 case ClockOffsets.KIND -> clocks.onMessage(from, message);
+                case SchemaRegistry.MESSAGE_KIND -> schemas.accept(from, message);
                 case TracedWrite.KIND -> onTracedWrite(message);
                 default -> onFrame(from, message);
             }

@@ -1,5 +1,8 @@
 package io.ridgeline.runtime.node;
 
+import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
+import io.ridgeline.spi.transport.Lane;
 import io.ridgeline.runtime.access.DelegatedLogins;
 import io.ridgeline.runtime.backup.TimeMarks;
 import io.ridgeline.runtime.cluster.ClockOffsets;
@@ -172,6 +175,18 @@ public final class RunningNode {
     /// {@return the incarnation of this node}
     public Incarnation self() {
         return self;
+    }
+
+    /// {@return false if the message to another node was dropped}
+    boolean sendBulk(NodeId to, ByteBuffer message) {
+        boolean accepted = transport.send(to, Lane.BULK, message);
+        transport.flush();
+        return accepted;
+    }
+
+    /// Sets the receiver for messages of the schema registry.
+    void onSchemaMessage(BiConsumer<NodeId, ByteBuffer> receiver) {
+        dispatcher.onSchemaMessage(receiver);
     }
 
     /// Registers an action for the case that more than half of the members reject this node. Runs

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.observe;
 
+import io.ridgeline.runtime.schema.SchemaValidator;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -137,6 +138,7 @@ public final class NodeMetrics implements ShardLoopListener {
                 "Partitions on this node that have given up events as a last resort",
                 () -> partitions(node).filter(each -> each.published().history() > 0).count());
         registerQuorums(node);
+        registerSchemas(node.schemas().validator());
         gauge(
                 "ridgeline.watermark.events",
                 "Confirmed events of all partitions",
@@ -144,6 +146,15 @@ public final class NodeMetrics implements ShardLoopListener {
                         partitions(node)
                                 .mapToLong(each -> each.published().lastSequence() + 1)
                                 .sum());
+    }
+
+    private void registerSchemas(SchemaValidator validator) {
+        FunctionCounter.builder("ridgeline.schema.mismatches", validator, SchemaValidator::mismatches)
+                .description("Events that did not match their schema, or named an unknown one")
+                .register(registry);
+        FunctionCounter.builder("ridgeline.schema.unchecked", validator, SchemaValidator::unchecked)
+                .description("Events whose schema this node could not load")
+                .register(registry);
     }
 
     private void registerQuorums(Node node) {

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.provider;
 
+import io.ridgeline.spi.schema.SchemaFormatProvider;
 import io.ridgeline.spi.Provider;
 import io.ridgeline.spi.quorum.QuorumPolicyProvider;
 import io.ridgeline.spi.storage.EventStorageProvider;
@@ -15,7 +16,9 @@ public enum ProviderKind {
     /// Finds the members of the cluster.
     TOPOLOGY("topology", TopologyProvider.class),
     /// Decides how many replicas must agree.
-    QUORUM("quorum", QuorumPolicyProvider.class);
+    QUORUM("quorum", QuorumPolicyProvider.class),
+    /// Understands a schema language. All providers of this kind are active.
+    SCHEMA("schema", SchemaFormatProvider.class);
 
     private final String key;
     private final Class<? extends Provider> contract;

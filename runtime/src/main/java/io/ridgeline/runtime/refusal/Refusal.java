@@ -124,10 +124,11 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
                     UPGRADE_REQUIRED,
                     WRONG_CLUSTER,
                     COMMAND_REFUSED,
-                    WOULD_LOSE_REDUNDANCY ->
+                    SCHEMA_INCOMPATIBLE,
+WOULD_LOSE_REDUNDANCY ->
                     Status.Code.FAILED_PRECONDITION;
             case EVENT_ID_CONFLICT -> Status.Code.ALREADY_EXISTS;
-            case INVALID_REQUEST, TOO_LARGE -> Status.Code.INVALID_ARGUMENT;
+            case INVALID_REQUEST, TOO_LARGE, SCHEMA_MISMATCH -> Status.Code.INVALID_ARGUMENT;
             case NOT_FOUND -> Status.Code.NOT_FOUND;
             case NOT_COORDINATOR,
                     LOCKED,

@@ -230,7 +230,8 @@ public final class AppendRequestParser {
                 timeoutMillis(timeoutMillis),
                 Math.max(bytes, transaction.lengthBytes()),
                 traceparent,
-                null);
+                null,
+ null);
     }
 
     private long timeoutMillis(long given) {

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.append;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.runtime.schema.SchemaRegistry;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -35,6 +36,7 @@ class CallFailureTest {
                     node -> "",
                     new RemoteNodes(new RemoteSettings(SECOND, 1, 1, SECOND, 10, 0.5, SECOND, 1)),
                     new UnreadResponses(new MemoryShare(1_000)),
+new SchemaRegistry("off", new MemoryShare(1_000)).validator(),
                     new MemoryShare(1_000),
                     10,
                     1_000);

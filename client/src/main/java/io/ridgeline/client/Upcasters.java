@@ -1,0 +1,151 @@
+package io.ridgeline.client;
+
+import io.ridgeline.client.internal.Utf8;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+
+/// Converts old events to the schemas that a consumer was written for, one schema at a time. Stored
+/// events never change. Immutable and thread-safe; it never calls a node.
+///
+/// ```java
+/// Upcasters upcasters = Upcasters.builder()
+///         .target("OrderPlaced", 3)
+///         .textStep("OrderPlaced", 1, Orders::addCurrency)
+///         .textStep("OrderPlaced", 2, Orders::splitAddress)
+///         .build();
+/// client.subscribe(Source.all()).start(upcasters.before(handler));
+/// ```
+///
+/// An event without a schema id counts as one of schema 1. Events of other types, and those with the
+/// target schema or a later one, stay as they are.
+public final class Upcasters {
+    private final Map<String, Integer> targets;
+    private final Map<Step, UnaryOperator<byte[]>> steps;
+
+    private record Step(String type, int fromSchemaId) {}
+
+    private Upcasters(Builder builder) {
+        targets = Map.copyOf(builder.targets);
+        steps = Map.copyOf(builder.steps);
+    }
+
+    /// {@return a builder without types}
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /// {@return the event with the data and the id of its target schema} All else is unchanged,
+    /// including the content type.
+    ///
+    /// @throws UpcastException if a step is missing or fails
+    public RecordedEvent upcast(RecordedEvent event) {
+        String type = event.type();
+        int target = targets.getOrDefault(type, 0);
+        int stored = event.schemaId() == 0 ? 1 : event.schemaId();
+        if (Integer.compareUnsigned(stored, target) >= 0) {
+            return event;
+        }
+        byte[] data = new byte[event.data().remaining()];
+        event.data().get(data);
+        for (int from = stored; from < target; from++) {
+            UnaryOperator<byte[]> step = steps.get(new Step(type, from));
+            if (step == null) {
+                throw new UpcastException(event, from, "is missing; add it to the upcasters", null);
+            }
+            try {
+                data = Objects.requireNonNull(step.apply(data), "it returned null");
+            } catch (RuntimeException e) {
+                throw new UpcastException(event, from, "has failed: " + e, e);
+            }
+        }
+        return event.withData(target, data);
+    }
+
+    /// {@return a handler that upcasts events and passes them on}
+    ///
+    /// An [UpcastException] ends the subscription, and [Subscription#done] reports it. The handler
+    /// gets no event of that batch and no later checkpoint, so no event is skipped.
+    public EventHandler before(EventHandler handler) {
+        return new EventHandler() {
+            @Override
+            public void onEvent(RecordedEvent event) {
+                handler.onEvent(upcast(event));
+            }
+
+            @Override
+            public void onEvents(List<RecordedEvent> events) {
+                handler.onEvents(events.stream().map(Upcasters.this::upcast).toList());
+            }
+
+            @Override
+            public void onCheckpoint(Position position) {
+                handler.onCheckpoint(position);
+            }
+
+            @Override
+            public void onCaughtUp(Position position) {
+                handler.onCaughtUp(position);
+            }
+        };
+    }
+
+    /// Collects targets and steps. Not thread-safe.
+    public static final class Builder {
+        private final Map<String, Integer> targets = new HashMap<>();
+        private final Map<Step, UnaryOperator<byte[]>> steps = new HashMap<>();
+
+        private Builder() {}
+
+        /// Sets the schema that the consumer expects for a type.
+        ///
+        /// @param schemaId from 1
+        public Builder target(String type, int schemaId) {
+            targets.put(type, requirePositive(schemaId));
+            return this;
+        }
+
+        /// Adds the step from a schema to the next one. Use [UnaryOperator#identity] if the data
+        /// needs no change.
+        ///
+        /// @param fromSchemaId from 1
+        /// @param step a pure function of the data: it runs again for every read, on any thread
+        /// @throws IllegalArgumentException if this step was added before
+        public Builder step(String type, int fromSchemaId, UnaryOperator<byte[]> step) {
+            if (steps.putIfAbsent(new Step(type, requirePositive(fromSchemaId)), step) != null) {
+                throw new IllegalArgumentException(type + " has two steps from schema " + fromSchemaId);
+            }
+            return this;
+        }
+
+        /// Adds a [step][#step] for data that is UTF-8 text, such as JSON.
+        public Builder textStep(String type, int fromSchemaId, UnaryOperator<String> step) {
+            return step(type, fromSchemaId, data -> Utf8.encode(step.apply(new String(data, StandardCharsets.UTF_8))));
+        }
+
+        private static int requirePositive(int schemaId) {
+            if (schemaId < 1) {
+                throw new IllegalArgumentException("schema ids begin at 1, not " + schemaId);
+            }
+            return schemaId;
+        }
+
+        /// {@return the upcasters}
+        ///
+        /// @throws IllegalStateException if a step would never run, because the target of its type
+        ///   is missing or too low
+        public Upcasters build() {
+            for (Step step : steps.keySet()) {
+                if (targets.getOrDefault(step.type(), 0) <= step.fromSchemaId()) {
+                    throw new IllegalStateException(
+                            "the step of %s from schema %d needs a target above %d"
+                                    .formatted(step.type(), step.fromSchemaId(), step.fromSchemaId()));
+                }
+            }
+            return new Upcasters(this);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.ridgeline.schema.protobuf;
+
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.ridgeline.spi.schema.InvalidSchemaException;
+import io.ridgeline.spi.schema.ParsedSchema;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// A message of a `FileDescriptorSet`, which protoc and buf compile from `.proto` files.
+final class ProtobufSchema implements ParsedSchema {
+    private static final String HOW_TO_COMPILE =
+            "create it with 'protoc --include_imports --descriptor_set_out=FILE'";
+
+    private final Descriptor message;
+
+    private ProtobufSchema(Descriptor message) {
+        this.message = message;
+    }
+
+    static ProtobufSchema parse(ByteBuffer definition, String messageName) {
+        List<FileDescriptor> files;
+        try {
+            files = link(FileDescriptorSet.parseFrom(definition));
+        } catch (InvalidProtocolBufferException e) {
+            throw new InvalidSchemaException("not a descriptor set; " + HOW_TO_COMPILE, e);
+        }
+        if (files.isEmpty()) {
+            throw new InvalidSchemaException("the descriptor set is empty; " + HOW_TO_COMPILE);
+        }
+        List<Descriptor> ofLastFile = files.getLast().getMessageTypes();
+        if (messageName.isEmpty() && ofLastFile.size() == 1) {
+            return new ProtobufSchema(ofLastFile.getFirst());
+        }
+        return files.stream()
+                .flatMap(file -> withNested(file.getMessageTypes()))
+                .filter(message -> message.getFullName().equals(messageName))
+                .findFirst()
+                .map(ProtobufSchema::new)
+                .orElseThrow(() ->
+                        new InvalidSchemaException(
+                                "the message name is \"%s\", expected one such as %s"
+                                        .formatted(
+                                                messageName,
+                                                ofLastFile.stream().map(Descriptor::getFullName).toList())));
+    }
+
+    /// Compilers write each file after those that it imports.
+    private static List<FileDescriptor> link(FileDescriptorSet set) {
+        Map<String, FileDescriptor> linked = new LinkedHashMap<>();
+        for (FileDescriptorProto file : set.getFileList()) {
+            List<FileDescriptor> imports = new ArrayList<>();
+            for (String name : file.getDependencyList()) {
+                FileDescriptor imported = linked.get(name);
+                if (imported == null) {
+                    throw new InvalidSchemaException(
+                            "%s imports %s, which is not before it in the descriptor set; %s"
+                                    .formatted(file.getName(), name, HOW_TO_COMPILE));
+                }
+                imports.add(imported);
+            }
+            try {
+                linked.put(
+                        file.getName(),
+                        FileDescriptor.buildFrom(file, imports.toArray(FileDescriptor[]::new)));
+            } catch (DescriptorValidationException | RuntimeException e) {
+                // The library does not expect descriptors that no compiler would write.
+                throw new InvalidSchemaException(file.getName() + ": " + e.getMessage(), e);
+            }
+        }
+        return List.copyOf(linked.values());
+    }
+
+    private static Stream<Descriptor> withNested(List<Descriptor> messages) {
+        return messages.stream()
+                .flatMap(each -> Stream.concat(Stream.of(each), withNested(each.getNestedTypes())));
+    }
+
+    @Override
+    public Optional<String> findMismatch(ByteBuffer data) {
+        return ProtobufDataCheck.run(message, data);
+    }
+
+    @Override
+    public List<String> findIncompatibilities(ParsedSchema writer) {
+        return ProtobufCompatibility.check(message, ((ProtobufSchema) writer).message);
+    }
+}

@@ -1,0 +1,85 @@
+package io.ridgeline.runtime.read;
+
+import com.google.protobuf.ByteString;
+import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.ReadIndexRequest;
+import io.ridgeline.runtime.refusal.ReadRefusals;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.StorageException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Reads a stream in a replica on this node, for the node itself. All methods block. One instance
+/// sees the events up to one position.
+public final class InternalStreamReader {
+    private final Partition partition;
+    private final StreamKey stream;
+    private final ReadIndex.UpTo end;
+
+    private InternalStreamReader(Partition partition, StreamKey stream, ReadIndex.UpTo end) {
+        this.partition = partition;
+        this.stream = stream;
+        this.end = end;
+    }
+
+    /// {@return a reader of all events that were acknowledged before this call}
+    ///
+    /// @throws RefusedException if the replica cannot confirm that in time
+    public static InternalStreamReader linearizable(
+            ReadService reads, Partition partition, StreamKey stream, Duration timeout) {
+        CompletableFuture<ReadIndex> answer = new CompletableFuture<>();
+        reads.readIndexes()
+                .request(
+                        partition,
+                        new ReadIndexRequest.Level.Linearizable(),
+                        System.nanoTime() + timeout.toNanos(),
+                        answer::complete);
+        // The engine answers by the deadline, unless its disk is stalled.
+        ReadIndex stalled = new ReadIndex.Refused(ReadRefusals.unreadable(partition.id()));
+        return switch (answer.completeOnTimeout(stalled, 2 * timeout.toNanos(), TimeUnit.NANOSECONDS).join()) {
+            case ReadIndex.UpTo end -> new InternalStreamReader(partition, stream, end);
+            case ReadIndex.Refused refused -> throw new RefusedException(refused.refusal());
+        };
+    }
+
+    /// {@return a reader of the events that this node knows to be confirmed}
+    ///
+    /// @throws RefusedException if the replica cannot be read
+    public static InternalStreamReader local(Partition partition, StreamKey stream) {
+        PartitionView state = partition.published();
+        if (!state.readable()) {
+            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+        }
+        return new InternalStreamReader(
+                partition, stream, new ReadIndex.UpTo(state.watermark().index(), state.lastSequence()));
+    }
+
+    /// {@return the next events from a version on; empty at the end}
+    ///
+    /// @param bytesMax the size after which to stop
+    /// @throws RefusedException if the replica cannot be read
+    public List<InternalEvent> read(long fromVersion, int bytesMax) {
+        List<InternalEvent> events = new ArrayList<>();
+        PartitionCursor cursor = new PartitionCursor(partition, stream, Direction.FORWARD, fromVersion);
+        EventSink sink =
+                (_, _, event) ->
+                        events.add(
+                                new InternalEvent(
+                                        event.version(), event.id(), event.type(), ByteString.copyFrom(event.data())));
+        try {
+            boolean mayHaveMore = true;
+            while (events.isEmpty() && mayHaveMore) {
+                mayHaveMore = cursor.read(end, bytesMax, sink);
+            }
+        } catch (StorageException e) {
+            throw new RefusedException(ReadRefusals.storageFailed(e));
+        }
+        return events;
+    }
+}

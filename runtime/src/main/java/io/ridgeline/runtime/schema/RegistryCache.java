@@ -1,0 +1,136 @@
+package io.ridgeline.runtime.schema;
+
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/// This node's copy of the registry. Thread-safe; no method blocks.
+///
+/// One thread loads it, and all who wait share the next load.
+final class RegistryCache implements AutoCloseable {
+    private static final Logger LOG = Logger.getLogger(RegistryCache.class);
+    private static final long POLL_MILLIS = 500;
+
+    /// A takeover makes some loads fail, which is not worth a warning.
+    private static final int FAILURES_UNTIL_WARNING = 10;
+
+    private final Function<RegistryPage.Request, RegistryPage> source;
+    private final ScheduledExecutorService loader =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().daemon().name("ridgeline-schema-loader").factory());
+
+    private volatile @Nullable RegistryState state;
+    private volatile @Nullable Refusal failure;
+
+    /// The load that has not begun yet. Guarded by this.
+    private @Nullable CompletableFuture<RegistryState> next;
+
+    /// Belongs to the loader.
+    private long failures;
+
+    /// @param source blocks, and may throw [RefusedException]
+    RegistryCache(Function<RegistryPage.Request, RegistryPage> source) {
+        this.source = source;
+    }
+
+    /// Keeps the copy up to date from now on.
+    synchronized void startPolling() {
+        if (loader.isShutdown()) {
+            return;
+        }
+        ScheduledFuture<?> _ =
+                loader.scheduleWithFixedDelay(
+                        () -> load(new CompletableFuture<>()), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /// {@return the copy; null before the first load}
+    @Nullable RegistryState state() {
+        return state;
+    }
+
+    /// {@return why the last load failed; null if it did not}
+    @Nullable Refusal failure() {
+        return failure;
+    }
+
+    /// {@return a state with everything that was acknowledged before this call} Fails with
+    /// [RefusedException].
+    synchronized CompletableFuture<RegistryState> refresh() {
+        if (loader.isShutdown()) {
+            return CompletableFuture.failedFuture(new RefusedException(Refusal.stopping()));
+        }
+        CompletableFuture<RegistryState> result = next;
+        if (result == null) {
+            CompletableFuture<RegistryState> queued = new CompletableFuture<>();
+            loader.execute(() -> {
+                synchronized (this) {
+                    next = null;
+                }
+                load(queued);
+            });
+            next = queued;
+            result = queued;
+        }
+        return result;
+    }
+
+    private void load(CompletableFuture<RegistryState> result) {
+        try {
+            RegistryState loaded = readAll(true);
+            state = loaded;
+            failure = null;
+            if (failures >= FAILURES_UNTIL_WARNING) {
+                LOG.info("the schema registry can be read again");
+            }
+            failures = 0;
+            result.complete(loaded);
+        } catch (RuntimeException e) {
+            Refusal refusal =
+                    e instanceof RefusedException refused
+                            ? refused.refusal()
+                            : Refusal.of(ErrorCode.NOT_READY, "cannot read the schema registry: " + e);
+            if (state == null) {
+                loadWithoutQuorum();
+            }
+            failure = refusal;
+            if (++failures == FAILURES_UNTIL_WARNING && !loader.isShutdown()) {
+                LOG.warnf("%s; until then, this node uses the schemas that it knows", refusal.message());
+            }
+            result.completeExceptionally(new RefusedException(refusal));
+        }
+    }
+
+    /// Otherwise, one partition without a quorum would stop all appends at a node that restarts.
+    private void loadWithoutQuorum() {
+        try {
+            state = readAll(false);
+        } catch (RuntimeException e) {
+            LOG.debug("no replica of the schema registry can be read", e);
+        }
+    }
+
+    private RegistryState readAll(boolean isLinearizable) {
+        RegistryState read = Objects.requireNonNullElse(state, RegistryState.EMPTY);
+        RegistryPage page;
+        do {
+            page = source.apply(read.next(isLinearizable));
+            read = read.with(page);
+        } while (!page.events().isEmpty());
+        return read;
+    }
+
+    /// Stops the loads. Does not interrupt them, which would close files.
+    @Override
+    public synchronized void close() {
+        loader.shutdown();
+    }
+}

@@ -1,0 +1,239 @@
+package io.ridgeline.runtime.schema;
+
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.engine.Expectation;
+import io.ridgeline.engine.StreamCondition;
+import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.refusal.AppendRefusals;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.ParsedAppend;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the data of appended events against their schemas, before the engine sees them (P3).
+/// Thread-safe; no method blocks.
+public final class SchemaValidator {
+    private static final Logger LOG = Logger.getLogger(SchemaValidator.class);
+    private static final int THREADS_MAX = 4;
+    private static final int APPEND_OVERHEAD_BYTES = 512;
+    private static final long RETRY_AFTER_MILLIS = 50;
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /// A stream that no client can append to.
+    private static final String EMPTY_STREAM = "$mismatch";
+
+    /// The values of `ridgeline.schema.validation`.
+    enum Mode {
+        OFF,
+        WARN,
+        ENFORCE
+    }
+
+    private final Mode mode;
+    private final RegistryCache cache;
+    private final Supplier<SchemaFormats> formats;
+    private final MemoryShare memory;
+    private final LongAdder mismatches = new LongAdder();
+    private final LongAdder unchecked = new LongAdder();
+
+    /// The time of the last log line for each type with schemas, and under "" for all others.
+    private final Map<String, Long> loggedNanos = new HashMap<>();
+
+    /// The memory share limits its queue.
+    private final ExecutorService workers =
+            Executors.newFixedThreadPool(
+                    Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors()),
+                    Thread.ofPlatform().daemon().name("ridgeline-schema-", 0).factory());
+
+    SchemaValidator(Mode mode, RegistryCache cache, Supplier<SchemaFormats> formats, MemoryShare memory) {
+        this.mode = mode;
+        this.cache = cache;
+        this.formats = formats;
+        this.memory = memory;
+    }
+
+    /// {@return the number of events that did not match their schemas}
+    public long mismatches() {
+        return mismatches.sum();
+    }
+
+    /// {@return the number of events whose schema this node could not load or parse}
+    public long unchecked() {
+        return unchecked.sum();
+    }
+
+    /// {@return whether some appends must pass [#check]}
+    public boolean isNeeded(List<ParsedAppend> appends) {
+        if (mode == Mode.OFF) {
+            return false;
+        }
+        RegistryState state = cache.state();
+        return anyEvent(appends, event -> state == null || hasSchema(state, event));
+    }
+
+    private static boolean anyEvent(List<ParsedAppend> appends, Predicate<Events> test) {
+        for (ParsedAppend append : appends) {
+            Transaction transaction = append.transaction();
+            if (transaction != null) {
+                Events event = transaction.events();
+                while (event.next()) {
+                    if (!isInternal(event) && test.test(event)) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
+    /// Trims, and the parts of a transaction that have only conditions, contain such an event.
+    private static boolean isInternal(Events event) {
+        return event.type().startsWith("$");
+    }
+
+    private static boolean hasSchema(RegistryState state, Events event) {
+        return event.schemaId() != 0 || !state.of(event.type()).isEmpty();
+    }
+
+    /// Events without an id come from producers that are older than the registry.
+    private static int schemaIdOf(Events event) {
+        return event.schemaId() == 0 ? 1 : event.schemaId();
+    }
+
+    /// Checks the appends of one message on another thread, after loading unknown schemas.
+    ///
+    /// @return the appends in the same order, of which some may be refused or have a mismatch
+    public CompletableFuture<List<ParsedAppend>> check(List<ParsedAppend> appends) {
+        long bytes = appends.stream().mapToLong(each -> (long) each.bytes() + APPEND_OVERHEAD_BYTES).sum();
+        if (!memory.tryTake(bytes)) {
+            Refusal overloaded = AppendRefusals.overloaded("memory for appends", RETRY_AFTER_MILLIS, Map.of());
+            return CompletableFuture.completedFuture(
+                    appends.stream().map(each -> each.refusedWith(overloaded)).toList());
+        }
+        RegistryState cached = cache.state();
+        boolean isComplete =
+                cached != null
+                        && !anyEvent(
+                                appends,
+                                event -> hasSchema(cached, event) && cached.find(event.type(), schemaIdOf(event)) == null);
+        // While the registry is unreachable, appends do not wait for it.
+        Refusal failure = cache.failure();
+        CompletableFuture<?> loaded =
+                isComplete || failure != null ? CompletableFuture.completedFuture(null) : cache.refresh();
+        return loaded.handleAsync(
+                (_, loadFailure) -> {
+                    try {
+                        Refusal outage = loadFailure instanceof RefusedException e ? e.refusal() : failure;
+                        RegistryState state = isComplete ? cached : cache.state();
+                        return appends.stream().map(each -> check(each, state, outage)).toList();
+                    } finally {
+                        memory.release(bytes);
+                    }
+                },
+                workers);
+    }
+
+    /// @param outage why the state may lack schemas; null if it has all that the append names
+    private ParsedAppend check(ParsedAppend append, @Nullable RegistryState state, @Nullable Refusal outage) {
+        Transaction transaction = append.transaction();
+        if (transaction == null) {
+            return append;
+        }
+        Events event = transaction.events();
+        while (event.next()) {
+            Optional<String> problem;
+            try {
+                problem = isInternal(event) ? Optional.empty() : findProblem(event, state, outage);
+            } catch (RefusedException e) {
+                unchecked.increment();
+                if (mode == Mode.ENFORCE) {
+                    return append.refusedWith(e.refusal());
+                }
+                continue;
+            }
+            if (problem.isPresent()) {
+                Refusal mismatch = mismatch(event, problem.get());
+                mismatches.increment();
+                log(state == null || state.of(event.type()).isEmpty() ? "" : event.type(), event, mismatch);
+                if (mode == Mode.ENFORCE) {
+                    return onlyAsRetry(append, transaction, mismatch);
+                }
+            }
+        }
+        return append;
+    }
+
+    /// @throws RefusedException if this node cannot tell
+    private Optional<String> findProblem(Events event, @Nullable RegistryState state, @Nullable Refusal outage) {
+        if (state == null) {
+            throw new RefusedException(outage == null ? Refusal.starting() : outage);
+        } else if (!hasSchema(state, event)) {
+            return Optional.empty();
+        }
+        RegisteredSchema schema = state.find(event.type(), schemaIdOf(event));
+        if (schema != null) {
+            return SchemaFormats.findMismatch(schema.parsed(formats.get()), event.data())
+                    .map(problem ->
+                            "does not match schema %d%s: %s; correct the data, or name another schema"
+                                    .formatted(
+                                            schemaIdOf(event),
+                                            event.schemaId() == 0 ? ", which applies without a schema id" : "",
+                                            problem));
+        } else if (outage != null) {
+            throw new RefusedException(outage);
+        }
+        int last = state.lastId(event.type());
+        return Optional.of(
+                "names schema %s, but %s; register it with 'ridgeline schema register'"
+                        .formatted(
+                                Integer.toUnsignedString(schemaIdOf(event)),
+                                last == 0 ? "the type has none" : "the newest one is " + last));
+    }
+
+    private static Refusal mismatch(Events event, String problem) {
+        return Refusal.of(
+                ErrorCode.SCHEMA_MISMATCH,
+                "event %s of type %s %s".formatted(event.id(), event.type(), problem),
+                Map.of(
+                        "id", event.id().toString(),
+                        "type", event.type(),
+                        "schema_id", Integer.toUnsignedString(schemaIdOf(event))));
+    }
+
+    /// An earlier attempt may have been stored before the schema was enforced, and its retry must
+    /// succeed. The engine looks at event ids before conditions, so with a condition that never
+    /// holds, it answers a retry and stores nothing else.
+    private static ParsedAppend onlyAsRetry(ParsedAppend append, Transaction transaction, Refusal mismatch) {
+        StreamKey empty = new StreamKey(transaction.partitionKey(), EMPTY_STREAM);
+        return append.withMismatch(mismatch, new StreamCondition(empty, new Expectation.StreamExists()));
+    }
+
+    private void log(String subject, Events event, Refusal mismatch) {
+        long now = System.nanoTime();
+        synchronized (loggedNanos) {
+            Long last = loggedNanos.get(subject);
+            if (last != null && now - last < LOG_INTERVAL_NANOS) {
+                return;
+            }
+            loggedNanos.put(subject, now);
+        }
+        LOG.warnf(
+                "%s an append to stream %s: %s (logged once a minute for each type)",
+                mode == Mode.ENFORCE ? "refusing" : "accepting", event.stream(), mismatch.message());
+    }
+}

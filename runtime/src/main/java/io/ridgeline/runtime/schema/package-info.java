@@ -1,0 +1,5 @@
+/// The schema registry, and the validation of appended events (decision 34).
+@NullMarked
+package io.ridgeline.runtime.schema;
+
+import org.jspecify.annotations.NullMarked;

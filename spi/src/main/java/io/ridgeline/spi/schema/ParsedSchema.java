@@ -1,0 +1,27 @@
+package io.ridgeline.spi.schema;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/// A schema that a [SchemaFormat] has parsed. Thread-safe.
+///
+/// Its methods run on worker threads that all clients share. They must not block, and must limit
+/// their time, memory and depth of recursion for any input.
+public interface ParsedSchema {
+    /// Checks the data of an event. Data that is malformed, or exceeds a limit of the format, does
+    /// not match.
+    ///
+    /// @param data the bytes from position to limit, which may be read-only; the schema may move
+    ///   the position
+    /// @return the first mismatch, in one line that names its place; empty if the data matches
+    Optional<String> findMismatch(ByteBuffer data);
+
+    /// Checks that a consumer with this schema can read all data that was written with another one.
+    /// A difference that the format cannot judge is an incompatibility.
+    ///
+    /// @param writer a schema of the same [SchemaFormat]
+    /// @return one line for each incompatibility, which calls the two schemas "reader" and
+    ///   "writer"; empty if there is none
+    List<String> findIncompatibilities(ParsedSchema writer);
+}
