@@ -27,7 +27,10 @@ import picocli.CommandLine.Parameters;
         name = "schema",
         description = "Register, check and list the schemas of event types.",
         synopsisSubcommandLabel = "COMMAND",
-        footer = {"", "Nodes check appended events if ridgeline.schema.validation is warn or enforce."},
+        footer = {
+            "",
+            "Nodes check appended events if ridgeline.schema.validation is warn or enforce."
+        },
         subcommands = {
             SchemaCommand.Register.class,
             SchemaCommand.Check.class,
@@ -51,7 +54,10 @@ final class SchemaCommand {
         @Parameters(index = "0", paramLabel = "TYPE", description = "The event type.")
         String type = "";
 
-        @Parameters(index = "1", paramLabel = "FILE", description = "The schema; - for standard input.")
+        @Parameters(
+                index = "1",
+                paramLabel = "FILE",
+                description = "The schema; - for standard input.")
         String file = "";
 
         @Option(
@@ -80,13 +86,18 @@ final class SchemaCommand {
                 throw new ParameterException(
                         spec.commandLine(),
                         extension.equals("proto")
-                                ? "compile the file first: protoc --include_imports --descriptor_set_out=schema.desc " + file
-                                : "--format is needed for '" + file + "': json-schema, avro or protobuf");
+                                ? "compile the file first: protoc --include_imports --descriptor_set_out=schema.desc "
+                                        + file
+                                : "--format is needed for '"
+                                        + file
+                                        + "': json-schema, avro or protobuf");
             }
             try {
                 return SchemaDefinition.of(
                         chosen,
-                        file.equals("-") ? terminal().in().readAllBytes() : Files.readAllBytes(Path.of(file)),
+                        file.equals("-")
+                                ? terminal().in().readAllBytes()
+                                : Files.readAllBytes(Path.of(file)),
                         messageName);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -96,13 +107,24 @@ final class SchemaCommand {
         /// @param verdict the first words for a new schema
         final void print(Schemas.Registration result, String verdict) {
             if (common.json) {
-                printFields(terminal(), Map.of("type", type, "schemaId", result.schemaId(), "duplicate", result.isDuplicate()));
+                printFields(
+                        terminal(),
+                        Map.of(
+                                "type",
+                                type,
+                                "schemaId",
+                                result.schemaId(),
+                                "duplicate",
+                                result.isDuplicate()));
             } else {
                 Style style = terminal().outStyle();
                 terminal()
                         .line(
                                 style.good(result.isDuplicate() ? "already registered: " : verdict)
-                                        + "schema " + result.schemaId() + " of " + style.name(type));
+                                        + "schema "
+                                        + result.schemaId()
+                                        + " of "
+                                        + style.name(type));
             }
         }
     }
@@ -110,7 +132,10 @@ final class SchemaCommand {
     @Command(
             name = "register",
             description = "Add a schema to an event type.",
-            footer = {"", "Schemas cannot be changed or deleted. Registering the same file again changes nothing."})
+            footer = {
+                "",
+                "Schemas cannot be changed or deleted. Registering the same file again changes nothing."
+            })
     static final class Register extends WithFile {
         @Override
         void run(RidgelineClient client) {
@@ -118,7 +143,9 @@ final class SchemaCommand {
         }
     }
 
-    @Command(name = "check", description = "Check that a schema is valid and compatible, without registering it.")
+    @Command(
+            name = "check",
+            description = "Check that a schema is valid and compatible, without registering it.")
     static final class Check extends WithFile {
         @Override
         void run(RidgelineClient client) {
@@ -128,7 +155,10 @@ final class SchemaCommand {
 
     @Command(name = "list", description = "Print the registered schemas.")
     static final class ListAll extends MonitoringCommand {
-        @Parameters(arity = "0..1", paramLabel = "TYPE", description = "Only those of this event type.")
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "TYPE",
+                description = "Only those of this event type.")
         String type = "";
 
         @Override
@@ -137,7 +167,12 @@ final class SchemaCommand {
             Table table = new Table("type", "id", "format", "message", "registered");
             for (Schemas.Summary each : schemas) {
                 String registered = each.registered().truncatedTo(ChronoUnit.SECONDS).toString();
-                table.row(each.type(), each.schemaId(), each.format(), each.messageName(), registered);
+                table.row(
+                        each.type(),
+                        each.schemaId(),
+                        each.format(),
+                        each.messageName(),
+                        registered);
                 if (common.json) {
                     printFields(
                             terminal(),
@@ -176,7 +211,8 @@ final class SchemaCommand {
                         Map.of(
                                 "format", definition.format(),
                                 "messageName", definition.messageName(),
-                                "definitionBase64", Base64.getEncoder().encodeToString(definition.bytes())));
+                                "definitionBase64",
+                                        Base64.getEncoder().encodeToString(definition.bytes())));
                 return;
             }
             try {
@@ -222,7 +258,9 @@ final class SchemaCommand {
                     .forEach((each, compatibility) -> {
                         table.row(each, nameOf(compatibility));
                         if (common.json) {
-                            printFields(terminal(), Map.of("types", each, "compatibility", nameOf(compatibility)));
+                            printFields(
+                                    terminal(),
+                                    Map.of("types", each, "compatibility", nameOf(compatibility)));
                         }
                     });
             if (!common.json) {
@@ -235,7 +273,8 @@ final class SchemaCommand {
             if (!names.contains(rule)) {
                 throw new ParameterException(
                         spec.commandLine(),
-                        "RULE must be %s or %s: '%s'".formatted(String.join(", ", names), INHERIT, rule));
+                        "RULE must be %s or %s: '%s'"
+                                .formatted(String.join(", ", names), INHERIT, rule));
             }
             return Compatibility.values()[names.indexOf(rule)];
         }

@@ -289,8 +289,8 @@ public final class RecordedEvent {
         return new RecordedEvent(own, 0, length);
     }
 
-    /// {@return a short description for logs}
-    /// {@return the same event with the data of another schema}
+    /// {@return a short description for logs} {@return the same event with the data of another
+    /// schema}
     RecordedEvent withData(int otherSchemaId, byte[] otherData) {
         try {
             byte[] other =

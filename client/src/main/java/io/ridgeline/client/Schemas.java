@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The schema registry. Each event type has its own schemas, with ids from 1, which events name with
-/// [EventData#withSchemaId]. Schemas never change and are never deleted. Thread-safe.
+/// The schema registry. Each event type has its own schemas, with ids from 1, which events name
+/// with [EventData#withSchemaId]. Schemas never change and are never deleted. Thread-safe.
 ///
 /// All methods block, are safe to repeat, and throw [RidgelineException]. Changes and checks need
 /// the role `operator`.
@@ -45,7 +45,8 @@ public final class Schemas {
     /// @param format as in [SchemaDefinition#format]
     /// @param messageName as in [SchemaDefinition#messageName]
     /// @param registered the time of its registration
-    public record Summary(String type, int schemaId, String format, String messageName, Instant registered) {}
+    public record Summary(
+            String type, int schemaId, String format, String messageName, Instant registered) {}
 
     Schemas(UnaryCalls calls, Nodes nodes) {
         this.calls = calls;
@@ -67,7 +68,10 @@ public final class Schemas {
     /// @throws InvalidRequestException if it is not valid, or with [ErrorCode#SCHEMA_INCOMPATIBLE]
     /// @throws VersionConflictException if another schema has the id, or the previous id is free
     public Registration register(String type, int schemaId, SchemaDefinition definition) {
-        return registration(change(SchemaRegistryGrpc.getRegisterSchemaMethod(), request(type, schemaId, definition).build()));
+        return registration(
+                change(
+                        SchemaRegistryGrpc.getRegisterSchemaMethod(),
+                        request(type, schemaId, definition).build()));
     }
 
     /// Has the same result and errors as [#register(String, int, SchemaDefinition)], but registers
@@ -80,7 +84,8 @@ public final class Schemas {
                                 request(type, schemaId, definition).setDryRun(true).build())));
     }
 
-    private static RegisterSchemaRequest.Builder request(String type, int schemaId, SchemaDefinition definition) {
+    private static RegisterSchemaRequest.Builder request(
+            String type, int schemaId, SchemaDefinition definition) {
         return RegisterSchemaRequest.newBuilder()
                 .setType(Utf8.checked(type))
                 .setSchemaId(schemaId)
@@ -114,7 +119,8 @@ public final class Schemas {
     /// @throws NotFoundException if there is no such schema
     public SchemaDefinition get(String type, int schemaId) {
         Schema schema = ask(type, schemaId == 0 ? 1 : schemaId).getSchemas(0);
-        return SchemaDefinition.of(schema.getFormat(), schema.getDefinition().toByteArray(), schema.getMessageName());
+        return SchemaDefinition.of(
+                schema.getFormat(), schema.getDefinition().toByteArray(), schema.getMessageName());
     }
 
     /// {@return the rules by their types, as in [#setCompatibility]} There is always one for `*`,
@@ -151,7 +157,10 @@ public final class Schemas {
         change(
                 SchemaRegistryGrpc.getSetCompatibilityMethod(),
                 SetCompatibilityRequest.newBuilder()
-                        .setRule(CompatibilityRule.newBuilder().setTypes(Utf8.checked(types)).setCompatibility(compatibility))
+                        .setRule(
+                                CompatibilityRule.newBuilder()
+                                        .setTypes(Utf8.checked(types))
+                                        .setCompatibility(compatibility))
                         .build());
     }
 
@@ -159,7 +168,10 @@ public final class Schemas {
         return RidgelineClient.await(
                 calls.askAny(
                         SchemaRegistryGrpc.getListSchemasMethod(),
-                        ListSchemasRequest.newBuilder().setType(Utf8.checked(type)).setSchemaId(schemaId).build()));
+                        ListSchemasRequest.newBuilder()
+                                .setType(Utf8.checked(type))
+                                .setSchemaId(schemaId)
+                                .build()));
     }
 
     private <Q, R> R change(MethodDescriptor<Q, R> method, Q request) {

@@ -20,8 +20,8 @@ import java.util.function.UnaryOperator;
 /// client.subscribe(Source.all()).start(upcasters.before(handler));
 /// ```
 ///
-/// An event without a schema id counts as one of schema 1. Events of other types, and those with the
-/// target schema or a later one, stay as they are.
+/// An event without a schema id counts as one of schema 1. Events of other types, and those with
+/// the target schema or a later one, stay as they are.
 public final class Upcasters {
     private final Map<String, Integer> targets;
     private final Map<Step, UnaryOperator<byte[]>> steps;
@@ -116,14 +116,18 @@ public final class Upcasters {
         /// @throws IllegalArgumentException if this step was added before
         public Builder step(String type, int fromSchemaId, UnaryOperator<byte[]> step) {
             if (steps.putIfAbsent(new Step(type, requirePositive(fromSchemaId)), step) != null) {
-                throw new IllegalArgumentException(type + " has two steps from schema " + fromSchemaId);
+                throw new IllegalArgumentException(
+                        type + " has two steps from schema " + fromSchemaId);
             }
             return this;
         }
 
         /// Adds a [step][#step] for data that is UTF-8 text, such as JSON.
         public Builder textStep(String type, int fromSchemaId, UnaryOperator<String> step) {
-            return step(type, fromSchemaId, data -> Utf8.encode(step.apply(new String(data, StandardCharsets.UTF_8))));
+            return step(
+                    type,
+                    fromSchemaId,
+                    data -> Utf8.encode(step.apply(new String(data, StandardCharsets.UTF_8))));
         }
 
         private static int requirePositive(int schemaId) {
@@ -142,7 +146,8 @@ public final class Upcasters {
                 if (targets.getOrDefault(step.type(), 0) <= step.fromSchemaId()) {
                     throw new IllegalStateException(
                             "the step of %s from schema %d needs a target above %d"
-                                    .formatted(step.type(), step.fromSchemaId(), step.fromSchemaId()));
+                                    .formatted(
+                                            step.type(), step.fromSchemaId(), step.fromSchemaId()));
                 }
             }
             return new Upcasters(this);

@@ -51,6 +51,7 @@ import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.ReadTransactionsRequest;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.RestoreTransactionsRequest;
+import io.ridgeline.api.v1.SchemaRegistryGrpc;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
@@ -246,6 +247,7 @@ class AccessIT {
             Stream.of(
                             EventStoreGrpc.getServiceDescriptor(),
                             AdminGrpc.getServiceDescriptor(),
+                            SchemaRegistryGrpc.getServiceDescriptor(),
                             ServerReflectionGrpc.getServiceDescriptor())
                     .flatMap(service -> service.getMethods().stream())
                     .forEach(method ->

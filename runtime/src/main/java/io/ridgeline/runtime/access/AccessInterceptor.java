@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.access;
 
-import io.ridgeline.api.v1.SchemaRegistryGrpc;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -12,6 +11,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.SchemaRegistryGrpc;
 import io.ridgeline.runtime.call.TrackedCall;
 import io.ridgeline.runtime.refusal.AccessRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -123,7 +123,8 @@ public final class AccessInterceptor implements ServerInterceptor {
             return Permission.READ;
         } else if (SchemaRegistryGrpc.SERVICE_NAME.equals(method.getServiceName())) {
             // The call itself checks that its user has a role.
-            boolean isList = name.equals(SchemaRegistryGrpc.getListSchemasMethod().getFullMethodName());
+            boolean isList =
+                    name.equals(SchemaRegistryGrpc.getListSchemasMethod().getFullMethodName());
             return isList ? null : Permission.OPERATE;
         }
         return AdminGrpc.SERVICE_NAME.equals(method.getServiceName()) ? Permission.OPERATE : null;

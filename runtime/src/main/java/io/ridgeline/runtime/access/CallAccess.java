@@ -63,7 +63,7 @@ public final class CallAccess {
     /// {@return whether the call may see an event}
     public boolean canSee(Events event) {
         return !event.stream().equals(InternalStreams.SCHEMAS)
- && StreamPrefixes.match(user.streamPrefixes(), event);
+                && StreamPrefixes.match(user.streamPrefixes(), event);
     }
 
     /// {@return whether the call may see a stream}
@@ -87,7 +87,9 @@ public final class CallAccess {
     public void requireAnyRole(String method) {
         if (!user.has(Permission.READ) && !user.has(Permission.OPERATE)) {
             throw new RefusedException(
-                    deny(AccessRefusals.missingRole(user.name(), method, Role.READER + " or " + Role.OPERATOR)));
+                    deny(
+                            AccessRefusals.missingRole(
+                                    user.name(), method, Role.READER + " or " + Role.OPERATOR)));
         }
     }
 

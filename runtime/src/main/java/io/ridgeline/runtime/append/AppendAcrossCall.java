@@ -1,9 +1,7 @@
 package io.ridgeline.runtime.append;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
-import io.ridgeline.api.v1.ErrorCode;
 import io.grpc.stub.StreamObserver;
+import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.engine.AppendResult;
 import io.ridgeline.engine.transaction.MultiKeyTransaction;
@@ -24,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// An `AppendAcross` call.
 final class AppendAcrossCall {
@@ -51,7 +51,8 @@ final class AppendAcrossCall {
     void start(byte[] message, long callDeadlineNanos) {
         try {
             AppendRequestParser.ParsedParts request =
-                    AppendRequestParser.parseParts(message, router.limits(), System.currentTimeMillis() * 1_000);
+                    AppendRequestParser.parseParts(
+                            message, router.limits(), System.currentTimeMillis() * 1_000);
             if (router.schemas().isNeeded(request.parts())) {
                 validate(request, callDeadlineNanos);
             } else {
@@ -69,13 +70,18 @@ final class AppendAcrossCall {
                 router.schemas()
                         .check(request.parts())
                         .thenAccept(checked ->
-                                start(new AppendRequestParser.ParsedParts(checked, request.timeoutMillis()), callDeadlineNanos))
+                                start(
+                                        new AppendRequestParser.ParsedParts(
+                                                checked, request.timeoutMillis()),
+                                        callDeadlineNanos))
                         .whenComplete((_, failure) -> {
                             if (failure != null) {
                                 refuse(
                                         failure.getCause() instanceof RefusedException refused
                                                 ? refused.refusal()
-                                                : Refusal.of(ErrorCode.INTERNAL, "internal error: " + failure));
+                                                : Refusal.of(
+                                                        ErrorCode.INTERNAL,
+                                                        "internal error: " + failure));
                             }
                         });
     }

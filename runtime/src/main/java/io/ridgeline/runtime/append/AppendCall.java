@@ -66,14 +66,16 @@ final class AppendCall extends ServerCall.Listener<byte[]> {
         }
         List<ParsedAppend> appends = List.of(parsed);
         if (router.schemas().isNeeded(appends)) {
-            CallFailure.endOnFailure(call, router.schemas().check(appends).thenAccept(this::submit));
+            CallFailure.endOnFailure(
+                    call, router.schemas().check(appends).thenAccept(this::submit));
         } else {
             submit(appends);
         }
     }
 
     private void submit(List<ParsedAppend> appends) {
-        AppendRouter.RoutedAppends routed = router.route(appends, access, deadlineNanos, this::answer);
+        AppendRouter.RoutedAppends routed =
+                router.route(appends, access, deadlineNanos, this::answer);
         pending = routed.appends().getFirst();
         boolean isRefused = routed.hasRefusals();
         routed.submit();

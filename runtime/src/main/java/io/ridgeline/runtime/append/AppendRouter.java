@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.append;
 
-import io.ridgeline.runtime.schema.SchemaValidator;
 import io.grpc.ServerCall;
 import io.grpc.stub.StreamObserver;
 import io.ridgeline.engine.AppendResult;
@@ -13,6 +12,7 @@ import io.ridgeline.runtime.refusal.AppendRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.remote.ForwardedAppend;
 import io.ridgeline.runtime.remote.RemoteNodes;
+import io.ridgeline.runtime.schema.SchemaValidator;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoop;
@@ -202,8 +202,8 @@ public final class AppendRouter {
         List<PendingAppend> pending = new ArrayList<>(appends.size());
         for (ParsedAppend append : appends) {
             PendingAppend routed = routing.route(append);
-routed.setMismatch(append.mismatch());
-pending.add(routed);
+            routed.setMismatch(append.mismatch());
+            pending.add(routed);
         }
         return new RoutedAppends(pending, routing.batches.values());
     }

@@ -117,7 +117,8 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         if (tracked != null && !tracked.pause()) {
             endWith(RequestLimiter.overloaded());
         }
-        CallFailure.endOnFailure(call, router.schemas().check(parsed).thenAccept(this::onValidated));
+        CallFailure.endOnFailure(
+                call, router.schemas().check(parsed).thenAccept(this::onValidated));
     }
 
     private void onValidated(List<ParsedAppend> checked) {

@@ -1,9 +1,9 @@
 package io.ridgeline.runtime.append;
 
-import java.util.concurrent.CompletableFuture;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import java.util.concurrent.CompletableFuture;
 import org.jboss.logging.Logger;
 
 /// Ends calls whose answer caused an internal error.
@@ -32,7 +32,10 @@ final class CallFailure {
         CompletableFuture<?> _ =
                 step.whenComplete((_, failure) -> {
                     if (failure != null) {
-                        end(call, new IllegalStateException("cannot submit checked appends", failure));
+                        end(
+                                call,
+                                new IllegalStateException(
+                                        "cannot submit checked appends", failure));
                     }
                 });
     }

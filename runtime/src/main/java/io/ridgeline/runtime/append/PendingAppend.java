@@ -81,6 +81,8 @@ final class PendingAppend implements Consumer<AppendResult> {
     }
 
     @Nullable Refusal refusal() {
-        return mismatch != null && result instanceof AppendResult.VersionConflict ? mismatch : refusal;
+        return mismatch != null && result instanceof AppendResult.VersionConflict
+                ? mismatch
+                : refusal;
     }
 }

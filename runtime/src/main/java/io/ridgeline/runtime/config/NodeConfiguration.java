@@ -80,8 +80,8 @@ public final class NodeConfiguration {
         ConfigValidator.check(values);
         for (ProviderKind kind : ProviderKind.values()) {
             if (kind != ProviderKind.SCHEMA) {
-selectedProvider(kind);
-}
+                selectedProvider(kind);
+            }
         }
     }
 
@@ -257,7 +257,8 @@ selectedProvider(kind);
 
     /// {@return whether a provider is selected}
     public boolean isSelected(InstalledProvider provider) {
-        return provider.kind() == ProviderKind.SCHEMA || selectedId(provider.kind()).equals(provider.id());
+        return provider.kind() == ProviderKind.SCHEMA
+                || selectedId(provider.kind()).equals(provider.id());
     }
 
     /// {@return the selected provider of a kind}
@@ -270,9 +271,10 @@ selectedProvider(kind);
     /// {@return an installed provider with its configuration}
     ///
     /// @param type the SPI interface of its kind
-    public <P extends Provider> SelectedProvider<P> provider(InstalledProvider installed, Class<P> type) {
-        return new SelectedProvider<>(installed, type, providerContext(installed),
-                values.timings().pluginStart());
+    public <P extends Provider> SelectedProvider<P> provider(
+            InstalledProvider installed, Class<P> type) {
+        return new SelectedProvider<>(
+                installed, type, providerContext(installed), values.timings().pluginStart());
     }
 
     private InstalledProvider selectedProvider(ProviderKind kind) {

@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.node;
 
-import io.ridgeline.runtime.schema.SchemaRegistry;
 import io.ridgeline.runtime.append.AppendRouter;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.config.NodeConfiguration;
@@ -13,6 +12,7 @@ import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSettings;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.remote.RemoteSettings;
+import io.ridgeline.runtime.schema.SchemaRegistry;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoopListener;
@@ -88,7 +88,7 @@ public final class Node {
                         this::clientAddress,
                         remoteNodes,
                         unreadResponses,
-schemas.validator(),
+                        schemas.validator(),
                         memory.share(MemoryUse.APPENDS),
                         limits.callAppends(),
                         limits.callBytes().asLongValue());
@@ -295,7 +295,12 @@ schemas.validator(),
         RunningNode started =
                 new NodeStartup(configuration, listener, this::addPartition, storage, memory)
                         .start(onWaitingForFounders);
-        schemas.start(configuration.node(), started::partitions, reads, started::sendBulk, this::clientAddress);
+        schemas.start(
+                configuration.node(),
+                started::partitions,
+                reads,
+                started::sendBulk,
+                this::clientAddress);
         started.onSchemaMessage(schemas::onMessage);
         startedNanos = System.nanoTime();
         Consumer<RuntimeException> action;

@@ -1,7 +1,5 @@
 package io.ridgeline.runtime.node;
 
-import java.util.function.BiConsumer;
-import io.ridgeline.runtime.schema.SchemaRegistry;
 import io.ridgeline.engine.message.FrameReader;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.runtime.cluster.ClockOffsets;
@@ -9,6 +7,7 @@ import io.ridgeline.runtime.cluster.Hello;
 import io.ridgeline.runtime.cluster.Peers;
 import io.ridgeline.runtime.layout.ReplicaSurvey;
 import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.schema.SchemaRegistry;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardInput;
@@ -26,6 +25,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 

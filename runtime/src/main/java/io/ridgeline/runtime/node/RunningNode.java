@@ -1,8 +1,5 @@
 package io.ridgeline.runtime.node;
 
-import java.nio.ByteBuffer;
-import java.util.function.BiConsumer;
-import io.ridgeline.spi.transport.Lane;
 import io.ridgeline.runtime.access.DelegatedLogins;
 import io.ridgeline.runtime.backup.TimeMarks;
 import io.ridgeline.runtime.cluster.ClockOffsets;
@@ -20,7 +17,9 @@ import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.topology.Member;
 import io.ridgeline.spi.topology.Topology;
 import io.ridgeline.spi.transport.Credentials;
+import io.ridgeline.spi.transport.Lane;
 import io.ridgeline.spi.transport.Transport;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// The state of a node from the end of its start until it stops. Thread-safe.

@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.observe;
 
-import io.ridgeline.runtime.schema.SchemaValidator;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -17,6 +16,7 @@ import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.node.RunningNode;
+import io.ridgeline.runtime.schema.SchemaValidator;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.runtime.shard.ShardLoopListener;
@@ -149,7 +149,8 @@ public final class NodeMetrics implements ShardLoopListener {
     }
 
     private void registerSchemas(SchemaValidator validator) {
-        FunctionCounter.builder("ridgeline.schema.mismatches", validator, SchemaValidator::mismatches)
+        FunctionCounter.builder(
+                        "ridgeline.schema.mismatches", validator, SchemaValidator::mismatches)
                 .description("Events that did not match their schema, or named an unknown one")
                 .register(registry);
         FunctionCounter.builder("ridgeline.schema.unchecked", validator, SchemaValidator::unchecked)

@@ -1,8 +1,8 @@
 package io.ridgeline.runtime.provider;
 
-import io.ridgeline.spi.schema.SchemaFormatProvider;
 import io.ridgeline.spi.Provider;
 import io.ridgeline.spi.quorum.QuorumPolicyProvider;
+import io.ridgeline.spi.schema.SchemaFormatProvider;
 import io.ridgeline.spi.storage.EventStorageProvider;
 import io.ridgeline.spi.topology.TopologyProvider;
 import io.ridgeline.spi.transport.TransportProvider;

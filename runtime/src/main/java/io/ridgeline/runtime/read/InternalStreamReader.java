@@ -42,7 +42,9 @@ public final class InternalStreamReader {
                         answer::complete);
         // The engine answers by the deadline, unless its disk is stalled.
         ReadIndex stalled = new ReadIndex.Refused(ReadRefusals.unreadable(partition.id()));
-        return switch (answer.completeOnTimeout(stalled, 2 * timeout.toNanos(), TimeUnit.NANOSECONDS).join()) {
+        return switch (answer.completeOnTimeout(
+                        stalled, 2 * timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .join()) {
             case ReadIndex.UpTo end -> new InternalStreamReader(partition, stream, end);
             case ReadIndex.Refused refused -> throw new RefusedException(refused.refusal());
         };
@@ -57,7 +59,9 @@ public final class InternalStreamReader {
             throw new RefusedException(ReadRefusals.unreadable(partition.id()));
         }
         return new InternalStreamReader(
-                partition, stream, new ReadIndex.UpTo(state.watermark().index(), state.lastSequence()));
+                partition,
+                stream,
+                new ReadIndex.UpTo(state.watermark().index(), state.lastSequence()));
     }
 
     /// {@return the next events from a version on; empty at the end}
@@ -66,12 +70,16 @@ public final class InternalStreamReader {
     /// @throws RefusedException if the replica cannot be read
     public List<InternalEvent> read(long fromVersion, int bytesMax) {
         List<InternalEvent> events = new ArrayList<>();
-        PartitionCursor cursor = new PartitionCursor(partition, stream, Direction.FORWARD, fromVersion);
+        PartitionCursor cursor =
+                new PartitionCursor(partition, stream, Direction.FORWARD, fromVersion);
         EventSink sink =
                 (_, _, event) ->
                         events.add(
                                 new InternalEvent(
-                                        event.version(), event.id(), event.type(), ByteString.copyFrom(event.data())));
+                                        event.version(),
+                                        event.id(),
+                                        event.type(),
+                                        ByteString.copyFrom(event.data())));
         try {
             boolean mayHaveMore = true;
             while (events.isEmpty() && mayHaveMore) {

@@ -125,7 +125,7 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
                     WRONG_CLUSTER,
                     COMMAND_REFUSED,
                     SCHEMA_INCOMPATIBLE,
-WOULD_LOSE_REDUNDANCY ->
+                    WOULD_LOSE_REDUNDANCY ->
                     Status.Code.FAILED_PRECONDITION;
             case EVENT_ID_CONFLICT -> Status.Code.ALREADY_EXISTS;
             case INVALID_REQUEST, TOO_LARGE, SCHEMA_MISMATCH -> Status.Code.INVALID_ARGUMENT;

@@ -35,7 +35,11 @@ final class RegisteredSchema {
                         Refusal.of(
                                 ErrorCode.NOT_READY,
                                 "this node cannot use schema %d of type %s (%s); install the same plugin %s on all nodes"
-                                        .formatted(stored.getSchemaId(), stored.getType(), e.getMessage(), stored.getFormat())));
+                                        .formatted(
+                                                stored.getSchemaId(),
+                                                stored.getType(),
+                                                e.getMessage(),
+                                                stored.getFormat())));
             }
             parsed = new SoftReference<>(schema);
         }

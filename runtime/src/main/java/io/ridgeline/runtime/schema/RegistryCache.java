@@ -49,7 +49,10 @@ final class RegistryCache implements AutoCloseable {
         }
         ScheduledFuture<?> _ =
                 loader.scheduleWithFixedDelay(
-                        () -> load(new CompletableFuture<>()), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+                        () -> load(new CompletableFuture<>()),
+                        0,
+                        POLL_MILLIS,
+                        TimeUnit.MILLISECONDS);
     }
 
     /// {@return the copy; null before the first load}
@@ -97,13 +100,16 @@ final class RegistryCache implements AutoCloseable {
             Refusal refusal =
                     e instanceof RefusedException refused
                             ? refused.refusal()
-                            : Refusal.of(ErrorCode.NOT_READY, "cannot read the schema registry: " + e);
+                            : Refusal.of(
+                                    ErrorCode.NOT_READY, "cannot read the schema registry: " + e);
             if (state == null) {
                 loadWithoutQuorum();
             }
             failure = refusal;
             if (++failures == FAILURES_UNTIL_WARNING && !loader.isShutdown()) {
-                LOG.warnf("%s; until then, this node uses the schemas that it knows", refusal.message());
+                LOG.warnf(
+                        "%s; until then, this node uses the schemas that it knows",
+                        refusal.message());
             }
             result.completeExceptionally(new RefusedException(refusal));
         }

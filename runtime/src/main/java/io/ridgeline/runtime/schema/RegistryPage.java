@@ -46,7 +46,11 @@ record RegistryPage(boolean restarts, List<InternalEvent> events) {
         List<InternalEvent> events = new ArrayList<>();
         for (int left = in.count(1); left > 0; left--) {
             events.add(
-                    new InternalEvent(in.size(), in.uuid(), in.string(), ByteString.copyFrom(in.raw(in.count(1)))));
+                    new InternalEvent(
+                            in.size(),
+                            in.uuid(),
+                            in.string(),
+                            ByteString.copyFrom(in.raw(in.count(1)))));
         }
         return new RegistryPage(restarts, events);
     }

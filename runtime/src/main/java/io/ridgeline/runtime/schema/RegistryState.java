@@ -63,7 +63,9 @@ final class RegistryState {
                 Schema schema = Schema.parseFrom(event.data());
                 schemas.put(
                         schema.getType(),
-                        Stream.concat(of(schema.getType()).stream(), Stream.of(new RegisteredSchema(schema)))
+                        Stream.concat(
+                                        of(schema.getType()).stream(),
+                                        Stream.of(new RegisteredSchema(schema)))
                                 .toList());
             } else if (event.type().equals(RULE_EVENT)) {
                 CompatibilityRule rule = CompatibilityRule.parseFrom(event.data());
@@ -74,7 +76,8 @@ final class RegistryState {
                 }
             }
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("event " + event.version() + " of the schema registry is malformed", e);
+            throw new IllegalStateException(
+                    "event " + event.version() + " of the schema registry is malformed", e);
         }
     }
 

@@ -39,9 +39,9 @@ import java.util.function.Supplier;
 /// The stream `$schemas`, which any node can read and append to. Thread-safe; all methods but
 /// [#onMessage] block.
 ///
-/// A node without a working replica asks the others. A message is: u8 [SchemaRegistry#MESSAGE_KIND];
-/// u8 0 for a request, 1 for a page or 2 for a refusal; u64 id of the request; then the request, the
-/// page, or the reason as a string.
+/// A node without a working replica asks the others. A message is: u8
+/// [SchemaRegistry#MESSAGE_KIND]; u8 0 for a request, 1 for a page or 2 for a refusal; u64 id of
+/// the request; then the request, the page, or the reason as a string.
 final class RegistryStream {
     static final StreamKey KEY = new StreamKey(InternalStreams.SCHEMAS, InternalStreams.SCHEMAS);
 
@@ -119,7 +119,8 @@ final class RegistryStream {
                 request.nextVersion() > 0
                         && reader.read(request.nextVersion() - 1, 1).stream()
                                 .noneMatch(event -> event.id().equals(request.lastId()));
-        return new RegistryPage(restarts, reader.read(restarts ? 0 : request.nextVersion(), PAGE_BYTES));
+        return new RegistryPage(
+                restarts, reader.read(restarts ? 0 : request.nextVersion(), PAGE_BYTES));
     }
 
     private RegistryPage ask(NodeId node, RegistryPage.Request request) {
@@ -134,7 +135,9 @@ final class RegistryStream {
             }
             return answer.orTimeout(ANSWER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
         } catch (CompletionException e) {
-            throw e.getCause() instanceof RefusedException refused ? refused : notReady("no answer");
+            throw e.getCause() instanceof RefusedException refused
+                    ? refused
+                    : notReady("no answer");
         } finally {
             awaited.remove(id);
         }
@@ -197,7 +200,9 @@ final class RegistryStream {
                         ByteBuffer.allocate(0),
                         data.asReadOnlyByteBuffer());
         Expectation expected =
-                version == 0 ? new Expectation.NoStream() : new Expectation.ExactVersion(version - 1);
+                version == 0
+                        ? new Expectation.NoStream()
+                        : new Expectation.ExactVersion(version - 1);
         Partition partition = partition();
         CompletableFuture<AppendResult> answer = new CompletableFuture<>();
         ExecuteTransaction request =
@@ -212,10 +217,13 @@ final class RegistryStream {
         partition.loop().submit((shard, now) -> shard.onExecute(request, now));
         // The engine answers by the deadline, unless its disk is stalled.
         AppendResult stalled =
-                new AppendResult.Indeterminate(partition.id(), AppendResult.Indeterminate.Cause.TIMEOUT);
+                new AppendResult.Indeterminate(
+                        partition.id(), AppendResult.Indeterminate.Cause.TIMEOUT);
         AppendResult result =
-                answer.completeOnTimeout(stalled, 2 * APPEND_TIMEOUT_NANOS, TimeUnit.NANOSECONDS).join();
-        if (result instanceof AppendResult.Appended || result instanceof AppendResult.VersionConflict) {
+                answer.completeOnTimeout(stalled, 2 * APPEND_TIMEOUT_NANOS, TimeUnit.NANOSECONDS)
+                        .join();
+        if (result instanceof AppendResult.Appended
+                || result instanceof AppendResult.VersionConflict) {
             return result instanceof AppendResult.Appended;
         }
         throw new RefusedException(

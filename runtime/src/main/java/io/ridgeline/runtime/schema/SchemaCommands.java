@@ -58,8 +58,11 @@ public final class SchemaCommands {
             RegisterSchemaResponse.Builder response =
                     RegisterSchemaResponse.newBuilder().setCompatibility(compatibility);
             for (RegisteredSchema each : state.of(type).reversed()) {
-                if (isSame(each.stored(), unnumbered) && (id == 0 || id == each.stored().getSchemaId())) {
-                    return response.setSchemaId(each.stored().getSchemaId()).setDuplicate(true).build();
+                if (isSame(each.stored(), unnumbered)
+                        && (id == 0 || id == each.stored().getSchemaId())) {
+                    return response.setSchemaId(each.stored().getSchemaId())
+                            .setDuplicate(true)
+                            .build();
                 }
             }
             // Later attempts insist on the same id, so that one of two concurrent schemas fails.
@@ -85,8 +88,10 @@ public final class SchemaCommands {
         require(
                 formats.ids().contains(request.getFormat()),
                 "format",
-                "is \"%s\", expected one of %s".formatted(request.getFormat(), String.join(", ", formats.ids())));
-        requireSize("definition", request.getDefinition().size(), SchemaFormat.DEFINITION_BYTES_MAX);
+                "is \"%s\", expected one of %s"
+                        .formatted(request.getFormat(), String.join(", ", formats.ids())));
+        requireSize(
+                "definition", request.getDefinition().size(), SchemaFormat.DEFINITION_BYTES_MAX);
         return Schema.newBuilder()
                 .setType(request.getType())
                 .setFormat(request.getFormat())
@@ -101,7 +106,9 @@ public final class SchemaCommands {
             return formats.parse(schema);
         } catch (InvalidSchemaException e) {
             throw new RefusedException(
-                    Refusal.invalid("definition", "is not valid %s: %s".formatted(schema.getFormat(), e.getMessage())));
+                    Refusal.invalid(
+                            "definition",
+                            "is not valid %s: %s".formatted(schema.getFormat(), e.getMessage())));
         }
     }
 
@@ -120,7 +127,9 @@ public final class SchemaCommands {
                                     .formatted(
                                             id > 0 && id <= lastId
                                                     ? "another schema has the id " + id
-                                                    : "the id " + Integer.toUnsignedString(id) + " would leave a gap",
+                                                    : "the id "
+                                                            + Integer.toUnsignedString(id)
+                                                            + " would leave a gap",
                                             type,
                                             lastId + 1),
                             Map.of(
@@ -131,9 +140,13 @@ public final class SchemaCommands {
     }
 
     private void requireCompatible(
-            Schema schema, ParsedSchema parsed, Compatibility compatibility, List<RegisteredSchema> earlier) {
+            Schema schema,
+            ParsedSchema parsed,
+            Compatibility compatibility,
+            List<RegisteredSchema> earlier) {
         Checks checks = Checks.of(compatibility);
-        for (RegisteredSchema old : earlier.reversed().subList(0, Math.min(checks.depth(), earlier.size()))) {
+        for (RegisteredSchema old :
+                earlier.reversed().subList(0, Math.min(checks.depth(), earlier.size()))) {
             int oldId = old.stored().getSchemaId();
             if (!old.stored().getFormat().equals(schema.getFormat())) {
                 throw incompatible(
@@ -145,14 +158,16 @@ public final class SchemaCommands {
             if (checks.backward()) {
                 requireNone(
                         SchemaFormats.findIncompatibilities(parsed, before),
-                        "the new schema (reader) cannot read events of schema %d (writer)".formatted(oldId),
+                        "the new schema (reader) cannot read events of schema %d (writer)"
+                                .formatted(oldId),
                         old.stored(),
                         compatibility);
             }
             if (checks.forward()) {
                 requireNone(
                         SchemaFormats.findIncompatibilities(before, parsed),
-                        "schema %d (reader) cannot read events of the new schema (writer)".formatted(oldId),
+                        "schema %d (reader) cannot read events of the new schema (writer)"
+                                .formatted(oldId),
                         old.stored(),
                         compatibility);
             }
@@ -165,19 +180,23 @@ public final class SchemaCommands {
             return switch (compatibility) {
                 case COMPATIBILITY_NONE -> new Checks(false, false, 0);
                 case COMPATIBILITY_BACKWARD -> new Checks(true, false, 1);
-                case COMPATIBILITY_BACKWARD_TRANSITIVE -> new Checks(true, false, Integer.MAX_VALUE);
+                case COMPATIBILITY_BACKWARD_TRANSITIVE ->
+                        new Checks(true, false, Integer.MAX_VALUE);
                 case COMPATIBILITY_FORWARD -> new Checks(false, true, 1);
                 case COMPATIBILITY_FORWARD_TRANSITIVE -> new Checks(false, true, Integer.MAX_VALUE);
                 case COMPATIBILITY_FULL -> new Checks(true, true, 1);
                 case COMPATIBILITY_FULL_TRANSITIVE -> new Checks(true, true, Integer.MAX_VALUE);
                 case COMPATIBILITY_UNSPECIFIED, UNRECOGNIZED ->
                         throw new RefusedException(
-                                Refusal.of(ErrorCode.NOT_READY, "a later release has set the compatibility; upgrade this node"));
+                                Refusal.of(
+                                        ErrorCode.NOT_READY,
+                                        "a later release has set the compatibility; upgrade this node"));
             };
         }
     }
 
-    private static void requireNone(List<String> problems, String summary, Schema old, Compatibility compatibility) {
+    private static void requireNone(
+            List<String> problems, String summary, Schema old, Compatibility compatibility) {
         if (!problems.isEmpty()) {
             int hidden = problems.size() - PROBLEMS_SHOWN_MAX;
             throw incompatible(
@@ -185,13 +204,21 @@ public final class SchemaCommands {
                     compatibility,
                     summary
                             + ": "
-                            + problems.stream().limit(PROBLEMS_SHOWN_MAX).collect(Collectors.joining("; "))
+                            + problems.stream()
+                                    .limit(PROBLEMS_SHOWN_MAX)
+                                    .collect(Collectors.joining("; "))
                             + (hidden > 0 ? "; and " + hidden + " more" : ""));
         }
     }
 
-    private static RefusedException incompatible(Schema old, Compatibility compatibility, String problem) {
-        String name = compatibility.name().replace("COMPATIBILITY_", "").replace('_', '-').toLowerCase(Locale.ROOT);
+    private static RefusedException incompatible(
+            Schema old, Compatibility compatibility, String problem) {
+        String name =
+                compatibility
+                        .name()
+                        .replace("COMPATIBILITY_", "")
+                        .replace('_', '-')
+                        .toLowerCase(Locale.ROOT);
         return new RefusedException(
                 Refusal.of(
                         ErrorCode.SCHEMA_INCOMPATIBLE,
@@ -208,9 +235,16 @@ public final class SchemaCommands {
         String types = request.getRule().getTypes();
         Compatibility compatibility = request.getRule().getCompatibility();
         requireName("rule.types", types);
-        require(compatibility != Compatibility.UNRECOGNIZED, "rule.compatibility", "is not known to this node");
+        require(
+                compatibility != Compatibility.UNRECOGNIZED,
+                "rule.compatibility",
+                "is not known to this node");
         ByteString data =
-                CompatibilityRule.newBuilder().setTypes(types).setCompatibility(compatibility).build().toByteString();
+                CompatibilityRule.newBuilder()
+                        .setTypes(types)
+                        .setCompatibility(compatibility)
+                        .build()
+                        .toByteString();
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             RegistryState state = newest();
             if (state.ruleFor(types) == compatibility) {
@@ -246,10 +280,14 @@ public final class SchemaCommands {
                         response.addRulesBuilder()
                                 .setTypes(types)
                                 .setCompatibility(
-                                        rule == Compatibility.UNRECOGNIZED ? Compatibility.COMPATIBILITY_UNSPECIFIED : rule));
+                                        rule == Compatibility.UNRECOGNIZED
+                                                ? Compatibility.COMPATIBILITY_UNSPECIFIED
+                                                : rule));
         if (request.getSchemaId() == 0) {
             for (String each : type.isEmpty() ? state.types() : List.of(type)) {
-                state.of(each).forEach(schema -> response.addSchemas(schema.stored().toBuilder().clearDefinition()));
+                state.of(each)
+                        .forEach(schema ->
+                                response.addSchemas(schema.stored().toBuilder().clearDefinition()));
             }
             return response.build();
         }
@@ -259,7 +297,9 @@ public final class SchemaCommands {
                     Refusal.of(
                             ErrorCode.NOT_FOUND,
                             "type %s has no schema %s; see 'ridgeline schema list'"
-                                    .formatted(type, Integer.toUnsignedString(request.getSchemaId()))));
+                                    .formatted(
+                                            type,
+                                            Integer.toUnsignedString(request.getSchemaId()))));
         }
         return response.addSchemas(schema.stored()).build();
     }
@@ -279,7 +319,10 @@ public final class SchemaCommands {
     private static void requireName(String field, String name) {
         require(!name.isEmpty(), field, "is empty");
         requireSize(field, name.getBytes(StandardCharsets.UTF_8).length, NAME_BYTES_MAX);
-        require(name.chars().noneMatch(Character::isISOControl), field, "holds a control character");
+        require(
+                name.chars().noneMatch(Character::isISOControl),
+                field,
+                "holds a control character");
         require(!name.startsWith("$"), field, "begins with $, which is reserved for the system");
     }
 
@@ -297,6 +340,8 @@ public final class SchemaCommands {
 
     private static RefusedException contended() {
         return new RefusedException(
-                Refusal.of(ErrorCode.NOT_READY, "other changes of the schema registry came first; try again"));
+                Refusal.of(
+                        ErrorCode.NOT_READY,
+                        "other changes of the schema registry came first; try again"));
     }
 }

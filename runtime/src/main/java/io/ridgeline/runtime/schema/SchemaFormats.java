@@ -36,7 +36,8 @@ final class SchemaFormats {
             throw new InvalidSchemaException("the plugin is missing");
         }
         try {
-            return format.parse(schema.getDefinition().asReadOnlyByteBuffer(), schema.getMessageName());
+            return format.parse(
+                    schema.getDefinition().asReadOnlyByteBuffer(), schema.getMessageName());
         } catch (InvalidSchemaException e) {
             throw new InvalidSchemaException(shortened(String.valueOf(e.getMessage())), e);
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
@@ -56,7 +57,9 @@ final class SchemaFormats {
     /// {@return the incompatibilities} Schemas that a plugin fails to compare are incompatible.
     static List<String> findIncompatibilities(ParsedSchema reader, ParsedSchema writer) {
         try {
-            return reader.findIncompatibilities(writer).stream().map(SchemaFormats::shortened).toList();
+            return reader.findIncompatibilities(writer).stream()
+                    .map(SchemaFormats::shortened)
+                    .toList();
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             return List.of(describe(e));
         }
@@ -73,7 +76,10 @@ final class SchemaFormats {
         StringBuilder line = new StringBuilder();
         message.codePoints()
                 .limit(MESSAGE_LENGTH_MAX)
-                .map(c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE ? ' ' : c)
+                .map(c ->
+                        Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE
+                                ? ' '
+                                : c)
                 .forEach(line::appendCodePoint);
         return line.length() < message.length() ? line + "..." : line.toString();
     }

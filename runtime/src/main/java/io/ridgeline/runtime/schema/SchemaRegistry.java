@@ -46,7 +46,9 @@ public final class SchemaRegistry implements AutoCloseable {
             if (each.kind() == ProviderKind.SCHEMA) {
                 created.put(
                         each.id(),
-                        configuration.provider(each, SchemaFormatProvider.class).create(SchemaFormatProvider::create));
+                        configuration
+                                .provider(each, SchemaFormatProvider.class)
+                                .create(SchemaFormatProvider::create));
             }
         }
         formats = new SchemaFormats(created);

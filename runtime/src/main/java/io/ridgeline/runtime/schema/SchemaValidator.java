@@ -60,7 +60,8 @@ public final class SchemaValidator {
                     Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors()),
                     Thread.ofPlatform().daemon().name("ridgeline-schema-", 0).factory());
 
-    SchemaValidator(Mode mode, RegistryCache cache, Supplier<SchemaFormats> formats, MemoryShare memory) {
+    SchemaValidator(
+            Mode mode, RegistryCache cache, Supplier<SchemaFormats> formats, MemoryShare memory) {
         this.mode = mode;
         this.cache = cache;
         this.formats = formats;
@@ -119,9 +120,13 @@ public final class SchemaValidator {
     ///
     /// @return the appends in the same order, of which some may be refused or have a mismatch
     public CompletableFuture<List<ParsedAppend>> check(List<ParsedAppend> appends) {
-        long bytes = appends.stream().mapToLong(each -> (long) each.bytes() + APPEND_OVERHEAD_BYTES).sum();
+        long bytes =
+                appends.stream()
+                        .mapToLong(each -> (long) each.bytes() + APPEND_OVERHEAD_BYTES)
+                        .sum();
         if (!memory.tryTake(bytes)) {
-            Refusal overloaded = AppendRefusals.overloaded("memory for appends", RETRY_AFTER_MILLIS, Map.of());
+            Refusal overloaded =
+                    AppendRefusals.overloaded("memory for appends", RETRY_AFTER_MILLIS, Map.of());
             return CompletableFuture.completedFuture(
                     appends.stream().map(each -> each.refusedWith(overloaded)).toList());
         }
@@ -130,15 +135,21 @@ public final class SchemaValidator {
                 cached != null
                         && !anyEvent(
                                 appends,
-                                event -> hasSchema(cached, event) && cached.find(event.type(), schemaIdOf(event)) == null);
+                                event ->
+                                        hasSchema(cached, event)
+                                                && cached.find(event.type(), schemaIdOf(event))
+                                                        == null);
         // While the registry is unreachable, appends do not wait for it.
         Refusal failure = cache.failure();
         CompletableFuture<?> loaded =
-                isComplete || failure != null ? CompletableFuture.completedFuture(null) : cache.refresh();
+                isComplete || failure != null
+                        ? CompletableFuture.completedFuture(null)
+                        : cache.refresh();
         return loaded.handleAsync(
                 (_, loadFailure) -> {
                     try {
-                        Refusal outage = loadFailure instanceof RefusedException e ? e.refusal() : failure;
+                        Refusal outage =
+                                loadFailure instanceof RefusedException e ? e.refusal() : failure;
                         RegistryState state = isComplete ? cached : cache.state();
                         return appends.stream().map(each -> check(each, state, outage)).toList();
                     } finally {
@@ -149,7 +160,8 @@ public final class SchemaValidator {
     }
 
     /// @param outage why the state may lack schemas; null if it has all that the append names
-    private ParsedAppend check(ParsedAppend append, @Nullable RegistryState state, @Nullable Refusal outage) {
+    private ParsedAppend check(
+            ParsedAppend append, @Nullable RegistryState state, @Nullable Refusal outage) {
         Transaction transaction = append.transaction();
         if (transaction == null) {
             return append;
@@ -169,7 +181,10 @@ public final class SchemaValidator {
             if (problem.isPresent()) {
                 Refusal mismatch = mismatch(event, problem.get());
                 mismatches.increment();
-                log(state == null || state.of(event.type()).isEmpty() ? "" : event.type(), event, mismatch);
+                log(
+                        state == null || state.of(event.type()).isEmpty() ? "" : event.type(),
+                        event,
+                        mismatch);
                 if (mode == Mode.ENFORCE) {
                     return onlyAsRetry(append, transaction, mismatch);
                 }
@@ -179,7 +194,8 @@ public final class SchemaValidator {
     }
 
     /// @throws RefusedException if this node cannot tell
-    private Optional<String> findProblem(Events event, @Nullable RegistryState state, @Nullable Refusal outage) {
+    private Optional<String> findProblem(
+            Events event, @Nullable RegistryState state, @Nullable Refusal outage) {
         if (state == null) {
             throw new RefusedException(outage == null ? Refusal.starting() : outage);
         } else if (!hasSchema(state, event)) {
@@ -192,7 +208,9 @@ public final class SchemaValidator {
                             "does not match schema %d%s: %s; correct the data, or name another schema"
                                     .formatted(
                                             schemaIdOf(event),
-                                            event.schemaId() == 0 ? ", which applies without a schema id" : "",
+                                            event.schemaId() == 0
+                                                    ? ", which applies without a schema id"
+                                                    : "",
                                             problem));
         } else if (outage != null) {
             throw new RefusedException(outage);
@@ -218,9 +236,11 @@ public final class SchemaValidator {
     /// An earlier attempt may have been stored before the schema was enforced, and its retry must
     /// succeed. The engine looks at event ids before conditions, so with a condition that never
     /// holds, it answers a retry and stores nothing else.
-    private static ParsedAppend onlyAsRetry(ParsedAppend append, Transaction transaction, Refusal mismatch) {
+    private static ParsedAppend onlyAsRetry(
+            ParsedAppend append, Transaction transaction, Refusal mismatch) {
         StreamKey empty = new StreamKey(transaction.partitionKey(), EMPTY_STREAM);
-        return append.withMismatch(mismatch, new StreamCondition(empty, new Expectation.StreamExists()));
+        return append.withMismatch(
+                mismatch, new StreamCondition(empty, new Expectation.StreamExists()));
     }
 
     private void log(String subject, Events event, Refusal mismatch) {
@@ -234,6 +254,8 @@ public final class SchemaValidator {
         }
         LOG.warnf(
                 "%s an append to stream %s: %s (logged once a minute for each type)",
-                mode == Mode.ENFORCE ? "refusing" : "accepting", event.stream(), mismatch.message());
+                mode == Mode.ENFORCE ? "refusing" : "accepting",
+                event.stream(),
+                mismatch.message());
     }
 }

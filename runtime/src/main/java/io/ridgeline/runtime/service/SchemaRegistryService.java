@@ -28,19 +28,24 @@ public final class SchemaRegistryService extends SchemaRegistryGrpc.SchemaRegist
     }
 
     @Override
-    public void registerSchema(RegisterSchemaRequest request, StreamObserver<RegisterSchemaResponse> observer) {
+    public void registerSchema(
+            RegisterSchemaRequest request, StreamObserver<RegisterSchemaResponse> observer) {
         changes.answer(
                 audit.begin(request.toBuilder().clearDefinition().build(), observer),
                 () -> registry.commands().register(request));
     }
 
     @Override
-    public void setCompatibility(SetCompatibilityRequest request, StreamObserver<SetCompatibilityResponse> observer) {
-        changes.answer(audit.begin(request, observer), () -> registry.commands().setCompatibility(request));
+    public void setCompatibility(
+            SetCompatibilityRequest request, StreamObserver<SetCompatibilityResponse> observer) {
+        changes.answer(
+                audit.begin(request, observer),
+                () -> registry.commands().setCompatibility(request));
     }
 
     @Override
-    public void listSchemas(ListSchemasRequest request, StreamObserver<ListSchemasResponse> observer) {
+    public void listSchemas(
+            ListSchemasRequest request, StreamObserver<ListSchemasResponse> observer) {
         listings.answer(
                 observer,
                 () -> {

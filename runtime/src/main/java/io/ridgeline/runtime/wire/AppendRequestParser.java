@@ -231,7 +231,7 @@ public final class AppendRequestParser {
                 Math.max(bytes, transaction.lengthBytes()),
                 traceparent,
                 null,
- null);
+                null);
     }
 
     private long timeoutMillis(long given) {

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param bytes the memory that the append uses while it is queued
 /// @param traceparent the trace context; empty if there is none
 /// @param refusal the reason why the request is invalid; null if it is valid
-/// @param mismatch the error that replaces a version conflict, if an event does not match its schema
+/// @param mismatch the error that replaces a version conflict, if an event does not match its
+///   schema
 public record ParsedAppend(
         @Nullable Transaction transaction,
         List<AppendCondition> conditions,
@@ -26,7 +27,7 @@ public record ParsedAppend(
         int bytes,
         String traceparent,
         @Nullable Refusal refusal,
-@Nullable Refusal mismatch) {
+        @Nullable Refusal mismatch) {
 
     static ParsedAppend refused(Refusal refusal, int bytes) {
         return new ParsedAppend(null, List.of(), null, 0, bytes, "", refusal, null);
@@ -40,6 +41,13 @@ public record ParsedAppend(
     /// {@return this append with a mismatch, and with a single condition that never holds}
     public ParsedAppend withMismatch(Refusal reason, AppendCondition impossible) {
         return new ParsedAppend(
-                transaction, List.of(impossible), positionCluster, timeoutMillis, bytes, traceparent, null, reason);
+                transaction,
+                List.of(impossible),
+                positionCluster,
+                timeoutMillis,
+                bytes,
+                traceparent,
+                null,
+                reason);
     }
 }

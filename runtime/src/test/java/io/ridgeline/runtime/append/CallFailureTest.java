@@ -2,7 +2,6 @@ package io.ridgeline.runtime.append;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.runtime.schema.SchemaRegistry;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -13,6 +12,7 @@ import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.remote.RemoteSettings;
+import io.ridgeline.runtime.schema.SchemaRegistry;
 import io.ridgeline.runtime.wire.AppendLimits;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.RecordingServerCall;
@@ -36,7 +36,7 @@ class CallFailureTest {
                     node -> "",
                     new RemoteNodes(new RemoteSettings(SECOND, 1, 1, SECOND, 10, 0.5, SECOND, 1)),
                     new UnreadResponses(new MemoryShare(1_000)),
-new SchemaRegistry("off", new MemoryShare(1_000)).validator(),
+                    new SchemaRegistry("off", new MemoryShare(1_000)).validator(),
                     new MemoryShare(1_000),
                     10,
                     1_000);

@@ -76,7 +76,8 @@ final class AvroDataCheck {
             case BYTES -> take(in.readLong());
             case STRING -> string();
             case ENUM -> choice(schema.getEnumSymbols(), "the enum has no such symbol");
-            case UNION -> value(choice(schema.getTypes(), "the union has no such branch"), depth + 1);
+            case UNION ->
+                    value(choice(schema.getTypes(), "the union has no such branch"), depth + 1);
             case ARRAY -> blocks(schema.getElementType(), false, depth + 1);
             case MAP -> blocks(schema.getValueType(), true, depth + 1);
             case RECORD -> {

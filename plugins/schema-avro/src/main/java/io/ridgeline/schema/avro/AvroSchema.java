@@ -22,7 +22,8 @@ final class AvroSchema implements ParsedSchema {
 
     static AvroSchema parse(ByteBuffer definition, String messageName) {
         if (!messageName.isEmpty()) {
-            throw new InvalidSchemaException("an Avro schema has no messages; omit the message name");
+            throw new InvalidSchemaException(
+                    "an Avro schema has no messages; omit the message name");
         }
         try {
             String text = StandardCharsets.UTF_8.newDecoder().decode(definition).toString();
@@ -57,7 +58,10 @@ final class AvroSchema implements ParsedSchema {
                         "%s: %s (%s)"
                                 .formatted(
                                         each.getLocation(),
-                                        each.getType().name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                                        each.getType()
+                                                .name()
+                                                .toLowerCase(Locale.ROOT)
+                                                .replace('_', ' '),
                                         each.getMessage()))
                 .toList();
     }

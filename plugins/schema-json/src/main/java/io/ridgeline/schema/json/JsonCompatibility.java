@@ -155,7 +155,8 @@ final class JsonCompatibility {
             problems.add(path + ": the writer allows it, the reader does not");
         } else if (isEntangled(reader) || isEntangled(writer)) {
             if (!isSame(withoutAnnotations(reader), withoutAnnotations(writer))) {
-                problems.add(path + ": cannot judge a change beside a tuple or one of " + ENTANGLING);
+                problems.add(
+                        path + ": cannot judge a change beside a tuple or one of " + ENTANGLING);
             }
         } else {
             compareKeywords(path, reader, writer);
@@ -167,7 +168,8 @@ final class JsonCompatibility {
         Set<String> unreadable = new TreeSet<>(written);
         unreadable.removeAll(types(reader));
         if (!unreadable.isEmpty()) {
-            problems.add(path + ": the writer allows the types " + unreadable + ", the reader does not");
+            problems.add(
+                    path + ": the writer allows the types " + unreadable + ", the reader does not");
         }
         compareValues(path, reader, writer);
         for (Bound bound : BOUNDS) {
@@ -178,7 +180,8 @@ final class JsonCompatibility {
         }
         for (List<String> group : RESTRICTIONS) {
             if (group.stream().anyMatch(reader::has)
-                    && !group.stream().allMatch(key -> isSame(reader.path(key), writer.path(key)))) {
+                    && !group.stream()
+                            .allMatch(key -> isSame(reader.path(key), writer.path(key)))) {
                 problems.add(path + ": cannot judge a change of " + String.join(", ", group));
             }
         }
@@ -200,7 +203,8 @@ final class JsonCompatibility {
     /// @param sign 1 for a lower bound, −1 for an upper one
     private void compareBound(String path, String key, int sign, JsonNode reader, JsonNode writer) {
         if (reader.has(key)
-                && (!writer.has(key) || sign * compareNumbers(reader.path(key), writer.path(key)) > 0)) {
+                && (!writer.has(key)
+                        || sign * compareNumbers(reader.path(key), writer.path(key)) > 0)) {
             problems.add(
                     "%s: %s is %s for the reader, but %s for the writer"
                             .formatted(
@@ -232,8 +236,12 @@ final class JsonCompatibility {
                 || RESTRICTIONS.stream().flatMap(List::stream).anyMatch(writer::has)) {
             reader.path("properties").fieldNames().forEachRemaining(names::add);
         }
-        names.forEach(name -> enqueue(path + "." + name, property(reader, name), property(writer, name)));
-        enqueue(path + ".*", reader.path("additionalProperties"), writer.path("additionalProperties"));
+        names.forEach(
+                name -> enqueue(path + "." + name, property(reader, name), property(writer, name)));
+        enqueue(
+                path + ".*",
+                reader.path("additionalProperties"),
+                writer.path("additionalProperties"));
     }
 
     private static JsonNode property(JsonNode schema, String name) {
@@ -250,7 +258,8 @@ final class JsonCompatibility {
         }
         values(schema)
                 .ifPresent(values ->
-                        types.retainAll(values.stream().flatMap(JsonCompatibility::typesOf).toList()));
+                        types.retainAll(
+                                values.stream().flatMap(JsonCompatibility::typesOf).toList()));
         return types;
     }
 

@@ -65,7 +65,8 @@ final class JsonSchema implements ParsedSchema {
 
     static JsonSchema parse(ByteBuffer definition, String messageName) {
         if (!messageName.isEmpty()) {
-            throw new InvalidSchemaException("a JSON Schema has no messages; omit the message name");
+            throw new InvalidSchemaException(
+                    "a JSON Schema has no messages; omit the message name");
         }
         int bytes = definition.remaining();
         try {

@@ -19,8 +19,7 @@ final class LinearPatterns implements RegularExpressionFactory {
 
     /// An escape, a character class, a counted repetition, or any other character.
     private static final Pattern TOKEN =
-            Pattern.compile(
-                    "(?s)\\\\.|\\[(?:\\\\.|[^\\]\\\\])*\\]|\\{(?:\\d+,)?(\\d{1,4}),?\\}|.");
+            Pattern.compile("(?s)\\\\.|\\[(?:\\\\.|[^\\]\\\\])*\\]|\\{(?:\\d+,)?(\\d{1,4}),?\\}|.");
 
     private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\u([0-9a-fA-F]{4})|\\\\.");
 
@@ -74,7 +73,8 @@ final class LinearPatterns implements RegularExpressionFactory {
         int copied = 0;
         while (escape.find()) {
             if (escape.group(1) != null) {
-                result.append(source, copied, escape.start()).append("\\x{" + escape.group(1) + "}");
+                result.append(source, copied, escape.start())
+                        .append("\\x{" + escape.group(1) + "}");
                 copied = escape.end();
             }
         }

@@ -82,7 +82,8 @@ final class ProtobufDataCheck {
             }
             in.popLimit(outer);
         } else {
-            throw new IOException("the value is not of the type " + ProtobufCompatibility.typeOf(field));
+            throw new IOException(
+                    "the value is not of the type " + ProtobufCompatibility.typeOf(field));
         }
     }
 

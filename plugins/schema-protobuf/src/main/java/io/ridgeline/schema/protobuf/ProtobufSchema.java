@@ -51,7 +51,9 @@ final class ProtobufSchema implements ParsedSchema {
                                 "the message name is \"%s\", expected one such as %s"
                                         .formatted(
                                                 messageName,
-                                                ofLastFile.stream().map(Descriptor::getFullName).toList())));
+                                                ofLastFile.stream()
+                                                        .map(Descriptor::getFullName)
+                                                        .toList())));
     }
 
     /// Compilers write each file after those that it imports.

@@ -1,0 +1,141 @@
+package io.ridgeline.schema.avro;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ridgeline.spi.schema.InvalidSchemaException;
+import io.ridgeline.spi.schema.SchemaFormat;
+import io.ridgeline.spi.tck.SchemaFormatContract;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericDatumWriter;
+import org.apache.avro.io.Encoder;
+import org.apache.avro.io.EncoderFactory;
+import org.apache.avro.util.RandomData;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Single quotes in the JSON of these tests stand for double quotes.
+class AvroSchemaTest extends SchemaFormatContract {
+    private static final String FIELDS =
+            "{'name':'id','type':'string'},{'name':'items','type':{'type':'array','items':['null','int']}}";
+
+    @Override
+    protected SchemaFormat format() {
+        return AvroSchema::parse;
+    }
+
+    @Override
+    protected byte[] schema() {
+        return order(FIELDS);
+    }
+
+    @Override
+    protected byte[] compatibleSchema() {
+        return order(FIELDS + ",{'name':'note','type':'string','default':''}");
+    }
+
+    @Override
+    protected byte[] incompatibleSchema() {
+        return order(FIELDS + ",{'name':'note','type':'string'}");
+    }
+
+    @Override
+    protected byte[] matchingData() {
+        return HexFormat.of().parseHex("026f0400020e00");
+    }
+
+    @Override
+    protected byte[] mismatchingData() {
+        return HexFormat.of().parseHex("026f0204");
+    }
+
+    private static byte[] order(String fields) {
+        return json("{'type':'record','name':'Order','fields':[" + fields + "]}");
+    }
+
+    private static byte[] json(String text) {
+        return text.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static AvroSchema parse(byte[] schema) {
+        return AvroSchema.parse(ByteBuffer.wrap(schema), "");
+    }
+
+    @Test
+    void acceptsWhatAvroWrites() throws IOException {
+        byte[] definition =
+                order(
+                        """
+                        {'name':'a','type':'null'},{'name':'b','type':'boolean'},{'name':'c','type':'int'},
+                        {'name':'d','type':'long'},{'name':'e','type':'float'},{'name':'f','type':'double'},
+                        {'name':'g','type':'bytes'},{'name':'h','type':{'type':'fixed','name':'F','size':3}},
+                        {'name':'i','type':{'type':'enum','name':'E','symbols':['X','Y']}},
+                        {'name':'j','type':{'type':'map','values':{'type':'array','items':['null','string']}}}
+                        """);
+        Schema schema = new Schema.Parser().parse(new String(definition, StandardCharsets.UTF_8));
+        AvroSchema parsed = parse(definition);
+        for (Object value : new RandomData(schema, 200, 1L)) {
+            ByteArrayOutputStream plain = new ByteArrayOutputStream();
+            ByteArrayOutputStream sized = new ByteArrayOutputStream();
+            for (Encoder out :
+                    List.of(
+                            EncoderFactory.get().binaryEncoder(plain, null),
+                            EncoderFactory.get().blockingBinaryEncoder(sized, null))) {
+                new GenericDatumWriter<>(schema).write(value, out);
+                out.flush();
+            }
+            assertThat(parsed.findMismatch(ByteBuffer.wrap(plain.toByteArray()))).isEmpty();
+            assertThat(parsed.findMismatch(ByteBuffer.wrap(sized.toByteArray()))).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    'int' | `` | $.a: the data ends too early
+                    'int' | 0200 | $: there are bytes after the value
+                    'int' | 8080808010 | $.a: an int is out of range
+                    'boolean' | 02 | $.a: a boolean is neither 0 nor 1
+                    'string' | 02ff | $.a: a string is not UTF-8
+                    'string' | 01 | $.a: a length is negative
+                    'bytes' | feffffff0f | $.a: the data ends too early
+                    ['null','int'] | 04 | $.a: the union has no such branch
+                    {'type':'enum','name':'E','symbols':['X']} | 02 | $.a: the enum has no such symbol
+                    {'type':'array','items':'int'} | 01040000 | $.a: a block has the wrong size
+                    {'type':'array','items':'null'} | feffffffffffffff7f00 | $.a: there are too many values
+                    'Order' | `` | the values are nested too deeply
+                    """)
+    void namesTheFirstMismatch(String type, String hex, String expected) {
+        AvroSchema schema = parse(order("{'name':'a','type':" + type + "}"));
+        assertThat(schema.findMismatch(ByteBuffer.wrap(HexFormat.of().parseHex(hex))))
+                .hasValueSatisfying(line -> assertThat(line).endsWith(expected));
+    }
+
+    @Test
+    void aPromotionWorksInOneDirection() {
+        AvroSchema narrow = parse(order("{'name':'a','type':'int'}"));
+        AvroSchema wide = parse(order("{'name':'a','type':'long'}"));
+        assertThat(wide.findIncompatibilities(narrow)).isEmpty();
+        assertThat(narrow.findIncompatibilities(wide))
+                .containsExactly(
+                        "/fields/0/type: type mismatch (reader type: INT not compatible with writer type: LONG)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"{'name':'a','type':'Missing'}", "{'name':'a','type':'int','default':'x'}"})
+    void refusesUndefinedNamesAndWrongDefaults(String field) {
+        assertThatThrownBy(() -> parse(order(field))).isInstanceOf(InvalidSchemaException.class);
+    }
+}

@@ -1,0 +1,201 @@
+package io.ridgeline.schema.protobuf;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.AnyProto;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
+import com.google.protobuf.DescriptorProtos;
+import com.google.protobuf.DescriptorProtos.DescriptorProto;
+import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import com.google.protobuf.SourceContextProto;
+import com.google.protobuf.TypeProto;
+import io.ridgeline.spi.schema.SchemaFormat;
+import io.ridgeline.spi.tck.SchemaFormatContract;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ProtobufSchemaTest extends SchemaFormatContract {
+    private static final String ORDER =
+            "optional string id 1, repeated int32 items 2, optional Order next 3";
+
+    @Override
+    protected SchemaFormat format() {
+        return ProtobufSchema::parse;
+    }
+
+    @Override
+    protected byte[] schema() {
+        return order(ORDER);
+    }
+
+    @Override
+    protected byte[] compatibleSchema() {
+        return order(ORDER + ", optional bool gift 4");
+    }
+
+    @Override
+    protected byte[] incompatibleSchema() {
+        return order("optional int64 id 1");
+    }
+
+    @Override
+    protected byte[] matchingData() {
+        return HexFormat.of().parseHex("0a016f1202010210031a030a0170");
+    }
+
+    @Override
+    protected byte[] mismatchingData() {
+        return HexFormat.of().parseHex("0801");
+    }
+
+    /// {@return a proto2 file with the message `Order`}
+    ///
+    /// @param fields each as label or `oneof`, type, name, number, and perhaps a default
+    private static byte[] order(String fields) {
+        DescriptorProto.Builder order = DescriptorProto.newBuilder().setName("Order");
+        for (String text : fields.split(", ", -1)) {
+            String[] words = text.split(" ", -1);
+            FieldDescriptorProto.Builder field =
+                    order.addFieldBuilder().setName(words[2]).setNumber(Integer.parseInt(words[3]));
+            if (words[0].equals("oneof")) {
+                field.setOneofIndex(0);
+                order.clearOneofDecl().addOneofDeclBuilder().setName("choice");
+            } else {
+                field.setLabel(
+                        FieldDescriptorProto.Label.valueOf(
+                                "LABEL_" + words[0].toUpperCase(Locale.ROOT)));
+            }
+            if (Character.isUpperCase(words[1].charAt(0))) {
+                field.setTypeName(words[1]);
+            } else {
+                field.setType(
+                        FieldDescriptorProto.Type.valueOf(
+                                "TYPE_" + words[1].toUpperCase(Locale.ROOT)));
+            }
+            if (words.length > 4) {
+                field.setDefaultValue(words[4]);
+            }
+        }
+        order.addEnumTypeBuilder().setName("Small").addValueBuilder().setName("A").setNumber(0);
+        EnumDescriptorProto.Builder large = order.addEnumTypeBuilder().setName("Large");
+        large.addValueBuilder().setName("B").setNumber(0);
+        large.addValueBuilder().setName("C").setNumber(1);
+        return set(
+                FileDescriptorProto.newBuilder()
+                        .setName("order.proto")
+                        .addMessageType(order)
+                        .build());
+    }
+
+    private static byte[] set(FileDescriptorProto... files) {
+        return FileDescriptorSet.newBuilder().addAllFile(List.of(files)).build().toByteArray();
+    }
+
+    private static ProtobufSchema parse(String fields) {
+        return ProtobufSchema.parse(ByteBuffer.wrap(order(fields)), "");
+    }
+
+    @Test
+    void acceptsWhatProtobufWrites() {
+        FileDescriptorProto descriptors = DescriptorProtos.getDescriptor().toProto();
+        ProtobufSchema schema =
+                ProtobufSchema.parse(
+                        ByteBuffer.wrap(set(descriptors)), "google.protobuf.FileDescriptorProto");
+        assertThat(schema.findMismatch(ByteBuffer.wrap(descriptors.toByteArray()))).isEmpty();
+        assertThat(schema.findIncompatibilities(schema)).isEmpty();
+    }
+
+    @Test
+    void needsAllImportsAndOneMessage() {
+        FileDescriptorProto types = TypeProto.getDescriptor().toProto();
+        assertThatThrownBy(() ->
+                        ProtobufSchema.parse(ByteBuffer.wrap(set(types)), "google.protobuf.Type"))
+                .hasMessageContaining("imports google/protobuf/any.proto")
+                .hasMessageContaining("--include_imports");
+        byte[] complete =
+                set(
+                        AnyProto.getDescriptor().toProto(),
+                        SourceContextProto.getDescriptor().toProto(),
+                        types);
+        assertThatThrownBy(() -> ProtobufSchema.parse(ByteBuffer.wrap(complete), ""))
+                .hasMessageContaining("expected one such as [google.protobuf.Type, ");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    optional int32 a 1 | 1001 | $: Order has no field 2
+                    optional int32 a 1 | 0a0101 | $.a: the value is not of the type int32
+                    optional string a 1 | 0a01ff | $.a: the encoding is malformed or incomplete
+                    optional bytes a 1 | 0affffffff07 | $.a: the encoding is malformed or incomplete
+                    optional Order a 1 | 0a05 | $.a: the encoding is malformed or incomplete
+                    optional Small a 1 | 0801 | $.a: Order.Small has no such value
+                    required bool a 1, optional Order b 2 | 08011200 | $.b: the required field a is missing
+                    """)
+    void namesTheFirstMismatch(String fields, String hex, String expected) {
+        assertThat(parse(fields).findMismatch(ByteBuffer.wrap(HexFormat.of().parseHex(hex))))
+                .contains(expected);
+    }
+
+    @Test
+    void limitsTheDepth() {
+        ByteString data = ByteString.EMPTY;
+        for (int depth = 0; depth < 101; depth++) {
+            data = BytesValue.of(data.isEmpty() ? ByteString.fromHex("1001") : data).toByteString();
+        }
+        assertThat(
+                        parse("optional Order a 1, optional bool b 2")
+                                .findMismatch(data.asReadOnlyByteBuffer()))
+                .hasValueSatisfying(line -> assertThat(line).endsWith("nested too deeply"));
+    }
+
+    /// The second message reads the data of the first, but not the other way round.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    optional int32 a 1 | optional int64 a 1 | Order.a: its type is int32 for the reader, but int64 for the writer
+                    optional string a 1 | optional bytes renamed 1 | Order.a: its type is string for the reader, but bytes for the writer
+                    required bool a 1 | optional bool other 2 | Order.a: the reader requires it, the writer does not
+                    optional Small a 1 | optional Large a 1 | Order.a: the reader's closed enum lacks C
+                    oneof bool a 1, oneof bool b 2 | optional bool a 1, optional bool b 2 | Order.choice: the writer can set several fields of this oneof
+                    """)
+    void onlyAWiderMessageCanReadAnother(String narrow, String wide, String reason) {
+        assertThat(parse(wide).findIncompatibilities(parse(narrow))).isEmpty();
+        assertThat(parse(narrow).findIncompatibilities(parse(wide))).containsExactly(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    optional bool a 1 | optional bool a 2 | its number is
+                    optional int32 a 1 | optional sint32 a 1 | its type is
+                    optional string a 1 | repeated string a 1 | its type is
+                    optional int32 a 1 | optional int32 a 1 7 | different defaults
+                    """)
+    void someChangesAreIncompatibleInBothDirections(String one, String other, String reason) {
+        assertThat(parse(one).findIncompatibilities(parse(other)))
+                .singleElement()
+                .asString()
+                .contains(reason);
+        assertThat(parse(other).findIncompatibilities(parse(one)))
+                .singleElement()
+                .asString()
+                .contains(reason);
+    }
+}
