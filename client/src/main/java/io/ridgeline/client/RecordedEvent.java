@@ -289,8 +289,7 @@ public final class RecordedEvent {
         return new RecordedEvent(own, 0, length);
     }
 
-    /// {@return a short description for logs} {@return the same event with the data of another
-    /// schema}
+    /// {@return the same event with the data of another schema}
     RecordedEvent withData(int otherSchemaId, byte[] otherData) {
         try {
             byte[] other =
@@ -306,6 +305,7 @@ public final class RecordedEvent {
         }
     }
 
+    /// {@return a short description for logs}
     @Override
     public String toString() {
         return type()

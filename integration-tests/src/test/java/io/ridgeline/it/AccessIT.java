@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.client.SchemaDefinition;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -546,6 +547,35 @@ class AccessIT {
                 .post("/console/api/events")
                 .then()
                 .statusCode(200);
+    }
+
+    @Test
+    void operatorsChangeSchemasAndEveryRoleReadsThem() throws GeneralSecurityException {
+        SchemaDefinition schema = SchemaDefinition.avro("\"int\"");
+        try (RidgelineClient operator = inGroup("ridgeline-operator");
+                RidgelineClient writer = inGroup("ridgeline-writer");
+                RidgelineClient monitor = inGroup("other")) {
+            operator.schemas().register("Counted", schema);
+            assertThat(operator.schemas().get("Counted", 1)).isEqualTo(schema);
+            assertThat(writer.schemas().get("Counted", 1)).isEqualTo(schema);
+            for (Runnable call :
+                    List.<Runnable>of(
+                            () -> writer.schemas().register("Counted", schema),
+                            () -> writer.schemas().check("Counted", 0, schema),
+                            () -> writer.schemas().removeCompatibility("*"),
+                            () -> monitor.schemas().list(""))) {
+                assertThatThrownBy(call::run).hasMessageContaining("this needs the role");
+            }
+        }
+    }
+
+    private static RidgelineClient inGroup(String group) throws GeneralSecurityException {
+        String claims =
+                """
+                {"iss": "%s", "aud": "ridgeline", "sub": "bob", "groups": ["%s"], "iat": %d, "exp": %d}\
+                """
+                        .formatted(ISSUER, group, epochSeconds(), epochSeconds() + 300);
+        return client().token(signed(claims)).build();
     }
 
     private static long epochSeconds() {

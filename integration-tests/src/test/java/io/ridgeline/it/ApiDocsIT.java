@@ -2,6 +2,7 @@ package io.ridgeline.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.api.v1.SchemasProto;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
@@ -121,7 +122,7 @@ class ApiDocsIT {
     }
 
     private static ServiceDescriptor service(String name) {
-        return Stream.of(EventStoreProto.getDescriptor(), AdminProto.getDescriptor())
+        return Stream.of(EventStoreProto.getDescriptor(), AdminProto.getDescriptor(), SchemasProto.getDescriptor())
                 .flatMap(file -> file.getServices().stream())
                 .filter(service -> service.getFullName().equals(name))
                 .findFirst()

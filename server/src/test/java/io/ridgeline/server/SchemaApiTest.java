@@ -3,6 +3,7 @@ package io.ridgeline.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.client.Subscription;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.BlockingClientCall;
 import io.quarkus.test.common.QuarkusTestResource;
@@ -304,8 +305,17 @@ class SchemaApiTest {
                                         == partition)
                         .findFirst()
                         .orElseThrow();
-        schemas.register(type, INTEGER);
-        client.append(key).event("After", "1").send();
+        CompletableFuture<String> live = new CompletableFuture<>();
+        try (Subscription subscription =
+                client.subscribe(Source.partition(partition))
+                        .after(client.end(Source.partition(partition)))
+                        .start(event -> live.complete(event.type()))) {
+            schemas.register(type, INTEGER);
+            client.append(key).event("After", "1").send();
+            assertThat(CompletableFuture.anyOf(live, subscription.done()))
+                    .succeedsWithin(Duration.ofMinutes(1))
+                    .isEqualTo("After");
+        }
         schemas.register(type, ofTypes("number"));
         assertThat(data(Source.partition(partition))).endsWith("0", "1");
         assertThat(data(Source.all())).noneMatch(data -> data.contains("json-schema"));

@@ -189,6 +189,7 @@ class SchemaValidatorTest {
         register("missing", 2, "two");
         assertThat(outcome(validator, 1, "")).as("the plugin fails").isEqualTo("SCHEMA_MISMATCH");
         assertThat(outcome(validator, 2, "two")).isEqualTo("NOT_READY");
-        assertThat(outcome(validator, 1, "x".repeat(10_000))).isEqualTo("OVERLOADED");
+        memory.take(memory.limitBytes());
+        assertThat(outcome(validator, 1, "one")).isEqualTo("OVERLOADED");
     }
 }
