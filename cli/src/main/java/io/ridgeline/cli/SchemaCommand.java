@@ -276,7 +276,7 @@ final class SchemaCommand {
                         "RULE must be %s or %s: '%s'"
                                 .formatted(String.join(", ", names), INHERIT, rule));
             }
-            return Compatibility.values()[names.indexOf(rule)];
+            return Compatibility.valueOf(rule.toUpperCase(Locale.ROOT).replace('-', '_'));
         }
 
         private static String nameOf(Compatibility compatibility) {

@@ -7,7 +7,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ridgeline.client.SchemaDefinition;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -62,6 +61,7 @@ import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Subscription;
 import io.ridgeline.it.events.GrpcError;

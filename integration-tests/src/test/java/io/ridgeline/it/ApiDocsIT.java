@@ -2,7 +2,6 @@ package io.ridgeline.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.api.v1.SchemasProto;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
@@ -16,6 +15,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.ridgeline.api.v1.AdminProto;
 import io.ridgeline.api.v1.EventStoreProto;
+import io.ridgeline.api.v1.SchemasProto;
 import io.ridgeline.it.events.GrpcError;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
@@ -122,7 +122,10 @@ class ApiDocsIT {
     }
 
     private static ServiceDescriptor service(String name) {
-        return Stream.of(EventStoreProto.getDescriptor(), AdminProto.getDescriptor(), SchemasProto.getDescriptor())
+        return Stream.of(
+                        EventStoreProto.getDescriptor(),
+                        AdminProto.getDescriptor(),
+                        SchemasProto.getDescriptor())
                 .flatMap(file -> file.getServices().stream())
                 .filter(service -> service.getFullName().equals(name))
                 .findFirst()

@@ -3,7 +3,6 @@ package io.ridgeline.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ridgeline.client.Subscription;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.BlockingClientCall;
 import io.quarkus.test.common.QuarkusTestResource;
@@ -27,6 +26,7 @@ import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.client.Schemas;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.Subscription;
 import io.ridgeline.spi.event.Slots;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +44,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @QuarkusTest
-@QuarkusTestResource(TestNode.class)
 @TestProfile(SchemaApiTest.Enforcing.class)
 class SchemaApiTest {
     private static final SchemaDefinition INTEGER = ofTypes("integer");
@@ -57,11 +56,17 @@ class SchemaApiTest {
                     .build();
     private final Schemas schemas = client.schemas();
 
-    /// A node that enforces schemas.
+    /// A node of its own, which enforces schemas and accepts large requests.
     public static final class Enforcing implements QuarkusTestProfile {
         @Override
-        public Map<String, String> getConfigOverrides() {
-            return Map.of("ridgeline.schema.validation", "enforce");
+        public boolean disableGlobalTestResources() {
+            return true;
+        }
+
+        @Override
+        public List<TestResourceEntry> testResources() {
+            return List.of(new TestResourceEntry(TestNode.class, Map.of("ridgeline.schema.validation", "enforce",
+               "ridgeline.limits.transaction-bytes", "1M", "quarkus.grpc.server.max-inbound-message-size", "1048576")));
         }
     }
 
@@ -210,7 +215,7 @@ class SchemaApiTest {
         schemas.register(type, INTEGER);
         EventData wrong = EventData.json(type, "true").withSchemaId(1);
         assertThatThrownBy(() -> append("a", 1, "1").event(wrong).send())
-                .hasMessageContaining("does not match schema 1: $: boolean found, integer expected")
+                .hasMessageContaining("does not match schema 1: $: boolean found, [integer] expected")
                 .isInstanceOfSatisfying(
                         InvalidRequestException.class,
                         failure ->

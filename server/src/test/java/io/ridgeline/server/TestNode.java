@@ -1,5 +1,6 @@
 package io.ridgeline.server;
 
+import java.util.HashMap;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
@@ -16,6 +17,13 @@ import org.eclipse.microprofile.config.ConfigProvider;
 /// Starts the node under test with its own data folder, and provides channels to it.
 public final class TestNode implements QuarkusTestResourceLifecycleManager {
     private Path data = Path.of("target");
+    private Map<String, String> overrides = Map.of();
+
+    /// Takes the keys that a test profile sets differently.
+    @Override
+    public void init(Map<String, String> arguments) {
+        overrides = Map.copyOf(arguments);
+    }
 
     @Override
     public Map<String, String> start() {
@@ -24,7 +32,7 @@ public final class TestNode implements QuarkusTestResourceLifecycleManager {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return Map.of(
+        Map<String, String> config = new HashMap<>(Map.of(
                 "ridgeline.data", data.toString(),
                 "quarkus.grpc.server.test-port", Integer.toString(FreePorts.tcp()),
                 "ridgeline.partitions", "4",
@@ -34,7 +42,9 @@ public final class TestNode implements QuarkusTestResourceLifecycleManager {
                 "ridgeline.limits.subscriptions", "50",
                 "ridgeline.reads.page-bytes", "8K",
                 "ridgeline.reads.checkpoint-interval", "200ms",
-                "quarkus.grpc.server.max-inbound-message-size", "65536");
+                "quarkus.grpc.server.max-inbound-message-size", "65536"));
+ config.putAll(overrides);
+ return config;
     }
 
     @Override
