@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class DocsTest {
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s]+)(#[^)]*)?\\)");
     private static final Pattern WITNESS =
-            Pattern.compile("`([A-Za-z0-9]+(?:IT|Test|Contract|Properties|Simulation))`");
+            Pattern.compile("`([A-Z][A-Za-z0-9]*(?:IT|Test|Contract|Properties|Simulation))`");
 
     private static final Pattern CLASS = Pattern.compile("`([A-Z][a-z]+[A-Za-z0-9]*)`");
     private static final Pattern TYPE =

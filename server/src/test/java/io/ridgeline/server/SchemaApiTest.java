@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ManagedChannel;
 import io.grpc.stub.BlockingClientCall;
-import io.quarkus.test.common.QuarkusTestResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.QuarkusTestProfile;
 import io.quarkus.test.junit.TestProfile;
@@ -65,8 +64,16 @@ class SchemaApiTest {
 
         @Override
         public List<TestResourceEntry> testResources() {
-            return List.of(new TestResourceEntry(TestNode.class, Map.of("ridgeline.schema.validation", "enforce",
-               "ridgeline.limits.transaction-bytes", "1M", "quarkus.grpc.server.max-inbound-message-size", "1048576")));
+            return List.of(
+                    new TestResourceEntry(
+                            TestNode.class,
+                            Map.of(
+                                    "ridgeline.schema.validation",
+                                    "enforce",
+                                    "ridgeline.limits.transaction-bytes",
+                                    "1M",
+                                    "quarkus.grpc.server.max-inbound-message-size",
+                                    "1048576")));
         }
     }
 
@@ -215,7 +222,8 @@ class SchemaApiTest {
         schemas.register(type, INTEGER);
         EventData wrong = EventData.json(type, "true").withSchemaId(1);
         assertThatThrownBy(() -> append("a", 1, "1").event(wrong).send())
-                .hasMessageContaining("does not match schema 1: $: boolean found, [integer] expected")
+                .hasMessageContaining(
+                        "does not match schema 1: $: boolean found, [integer] expected")
                 .isInstanceOfSatisfying(
                         InvalidRequestException.class,
                         failure ->

@@ -1,6 +1,5 @@
 package io.ridgeline.server;
 
-import java.util.HashMap;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
@@ -10,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.eclipse.microprofile.config.ConfigProvider;
@@ -32,19 +32,21 @@ public final class TestNode implements QuarkusTestResourceLifecycleManager {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Map<String, String> config = new HashMap<>(Map.of(
-                "ridgeline.data", data.toString(),
-                "quarkus.grpc.server.test-port", Integer.toString(FreePorts.tcp()),
-                "ridgeline.partitions", "4",
-                "ridgeline.limits.event-bytes", "4K",
-                "ridgeline.limits.transaction-bytes", "16K",
-                "ridgeline.limits.transaction-events", "20",
-                "ridgeline.limits.subscriptions", "50",
-                "ridgeline.reads.page-bytes", "8K",
-                "ridgeline.reads.checkpoint-interval", "200ms",
-                "quarkus.grpc.server.max-inbound-message-size", "65536"));
- config.putAll(overrides);
- return config;
+        Map<String, String> config =
+                new HashMap<>(
+                        Map.of(
+                                "ridgeline.data", data.toString(),
+                                "quarkus.grpc.server.test-port", Integer.toString(FreePorts.tcp()),
+                                "ridgeline.partitions", "4",
+                                "ridgeline.limits.event-bytes", "4K",
+                                "ridgeline.limits.transaction-bytes", "16K",
+                                "ridgeline.limits.transaction-events", "20",
+                                "ridgeline.limits.subscriptions", "50",
+                                "ridgeline.reads.page-bytes", "8K",
+                                "ridgeline.reads.checkpoint-interval", "200ms",
+                                "quarkus.grpc.server.max-inbound-message-size", "65536"));
+        config.putAll(overrides);
+        return config;
     }
 
     @Override

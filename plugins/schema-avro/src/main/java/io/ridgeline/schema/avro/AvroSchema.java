@@ -34,7 +34,11 @@ final class AvroSchema implements ParsedSchema {
             // The parser also reports mistakes with NullPointerException and others.
             throw new InvalidSchemaException(
                     e.getCause() instanceof JsonProcessingException json
-                            ? "not JSON: " + json.getOriginalMessage()
+                                    && json.getLocation() != null
+                            ? "malformed JSON at line %d, column %d"
+                                    .formatted(
+                                            json.getLocation().getLineNr(),
+                                            json.getLocation().getColumnNr())
                             : String.valueOf(e.getMessage()),
                     e);
         } catch (StackOverflowError e) {
