@@ -51,6 +51,7 @@ import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.ReadTransactionsRequest;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.RestoreTransactionsRequest;
+import io.ridgeline.api.v1.SchemaRegistryGrpc;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
@@ -60,6 +61,7 @@ import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Subscription;
 import io.ridgeline.it.events.GrpcError;
@@ -246,6 +248,7 @@ class AccessIT {
             Stream.of(
                             EventStoreGrpc.getServiceDescriptor(),
                             AdminGrpc.getServiceDescriptor(),
+                            SchemaRegistryGrpc.getServiceDescriptor(),
                             ServerReflectionGrpc.getServiceDescriptor())
                     .flatMap(service -> service.getMethods().stream())
                     .forEach(method ->
@@ -544,6 +547,35 @@ class AccessIT {
                 .post("/console/api/events")
                 .then()
                 .statusCode(200);
+    }
+
+    @Test
+    void operatorsChangeSchemasAndEveryRoleReadsThem() throws GeneralSecurityException {
+        SchemaDefinition schema = SchemaDefinition.avro("\"int\"");
+        try (RidgelineClient operator = inGroup("ridgeline-operator");
+                RidgelineClient writer = inGroup("ridgeline-writer");
+                RidgelineClient monitor = inGroup("other")) {
+            operator.schemas().register("Counted", schema);
+            assertThat(operator.schemas().get("Counted", 1)).isEqualTo(schema);
+            assertThat(writer.schemas().get("Counted", 1)).isEqualTo(schema);
+            for (Runnable call :
+                    List.<Runnable>of(
+                            () -> writer.schemas().register("Counted", schema),
+                            () -> writer.schemas().check("Counted", 0, schema),
+                            () -> writer.schemas().removeCompatibility("*"),
+                            () -> monitor.schemas().list(""))) {
+                assertThatThrownBy(call::run).hasMessageContaining("this needs the role");
+            }
+        }
+    }
+
+    private static RidgelineClient inGroup(String group) throws GeneralSecurityException {
+        String claims =
+                """
+                {"iss": "%s", "aud": "ridgeline", "sub": "bob", "groups": ["%s"], "iat": %d, "exp": %d}\
+                """
+                        .formatted(ISSUER, group, epochSeconds(), epochSeconds() + 300);
+        return client().token(signed(claims)).build();
     }
 
     private static long epochSeconds() {

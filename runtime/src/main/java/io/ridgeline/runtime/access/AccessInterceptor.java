@@ -11,6 +11,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.SchemaRegistryGrpc;
 import io.ridgeline.runtime.call.TrackedCall;
 import io.ridgeline.runtime.refusal.AccessRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -120,6 +121,11 @@ public final class AccessInterceptor implements ServerInterceptor {
             return Permission.WRITE;
         } else if (EventStoreGrpc.SERVICE_NAME.equals(method.getServiceName())) {
             return Permission.READ;
+        } else if (SchemaRegistryGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+            // The call itself checks that its user has a role.
+            boolean isList =
+                    name.equals(SchemaRegistryGrpc.getListSchemasMethod().getFullMethodName());
+            return isList ? null : Permission.OPERATE;
         }
         return AdminGrpc.SERVICE_NAME.equals(method.getServiceName()) ? Permission.OPERATE : null;
     }

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.append;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import java.util.concurrent.CompletableFuture;
 import org.jboss.logging.Logger;
 
 /// Ends calls whose answer caused an internal error.
@@ -24,5 +25,18 @@ final class CallFailure {
         } catch (IllegalStateException e) {
             LOG.debug("the call was closed already", e);
         }
+    }
+
+    /// Ends a call if a step on another thread fails.
+    static void endOnFailure(ServerCall<?, ?> call, CompletableFuture<?> step) {
+        CompletableFuture<?> _ =
+                step.whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        end(
+                                call,
+                                new IllegalStateException(
+                                        "cannot submit checked appends", failure));
+                    }
+                });
     }
 }

@@ -17,7 +17,9 @@ import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.topology.Member;
 import io.ridgeline.spi.topology.Topology;
 import io.ridgeline.spi.transport.Credentials;
+import io.ridgeline.spi.transport.Lane;
 import io.ridgeline.spi.transport.Transport;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// The state of a node from the end of its start until it stops. Thread-safe.
@@ -172,6 +175,18 @@ public final class RunningNode {
     /// {@return the incarnation of this node}
     public Incarnation self() {
         return self;
+    }
+
+    /// {@return false if the message to another node was dropped}
+    boolean sendBulk(NodeId to, ByteBuffer message) {
+        boolean accepted = transport.send(to, Lane.BULK, message);
+        transport.flush();
+        return accepted;
+    }
+
+    /// Sets the receiver for messages of the schema registry.
+    void onSchemaMessage(BiConsumer<NodeId, ByteBuffer> receiver) {
+        dispatcher.onSchemaMessage(receiver);
     }
 
     /// Registers an action for the case that more than half of the members reject this node. Runs

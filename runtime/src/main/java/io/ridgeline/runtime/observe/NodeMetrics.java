@@ -16,6 +16,7 @@ import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.node.RunningNode;
+import io.ridgeline.runtime.schema.SchemaValidator;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.runtime.shard.ShardLoopListener;
@@ -137,6 +138,7 @@ public final class NodeMetrics implements ShardLoopListener {
                 "Partitions on this node that have given up events as a last resort",
                 () -> partitions(node).filter(each -> each.published().history() > 0).count());
         registerQuorums(node);
+        registerSchemas(node.schemas().validator());
         gauge(
                 "ridgeline.watermark.events",
                 "Confirmed events of all partitions",
@@ -144,6 +146,16 @@ public final class NodeMetrics implements ShardLoopListener {
                         partitions(node)
                                 .mapToLong(each -> each.published().lastSequence() + 1)
                                 .sum());
+    }
+
+    private void registerSchemas(SchemaValidator validator) {
+        FunctionCounter.builder(
+                        "ridgeline.schema.mismatches", validator, SchemaValidator::mismatches)
+                .description("Events that did not match their schema, or named an unknown one")
+                .register(registry);
+        FunctionCounter.builder("ridgeline.schema.unchecked", validator, SchemaValidator::unchecked)
+                .description("Events whose schema this node could not load")
+                .register(registry);
     }
 
     private void registerQuorums(Node node) {

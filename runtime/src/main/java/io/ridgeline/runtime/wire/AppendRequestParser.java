@@ -230,6 +230,7 @@ public final class AppendRequestParser {
                 timeoutMillis(timeoutMillis),
                 Math.max(bytes, transaction.lengthBytes()),
                 traceparent,
+                null,
                 null);
     }
 
