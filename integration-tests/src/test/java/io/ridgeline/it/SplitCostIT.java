@@ -36,12 +36,22 @@ class SplitCostIT {
     private record Measurement(double appendsPerSecond, double longestMillis) {}
 
     private static List<String> keys(boolean ofFirstPartition) {
-        return IntStream.range(0, 2_000).mapToObj(i -> "key-" + i).filter(key -> (Slots.slotOf(key) < Slots.COUNT / 2) == ofFirstPartition).toList();
+        return IntStream.range(0, 2_000)
+                .mapToObj(i -> "key-" + i)
+                .filter(key -> (Slots.slotOf(key) < Slots.COUNT / 2) == ofFirstPartition)
+                .toList();
     }
 
     @Test
     void noWriteFails() {
-        try (LocalCluster cluster = LocalCluster.of(TestEnvironment.folder(SplitCostIT.class, "cluster"), 3, launcher -> launcher.with("ridgeline.partitions", "2").withoutHandBack()).start();
+        try (LocalCluster cluster =
+                        LocalCluster.of(
+                                        TestEnvironment.folder(SplitCostIT.class, "cluster"),
+                                        3,
+                                        launcher ->
+                                                launcher.with("ridgeline.partitions", "2")
+                                                        .withoutHandBack())
+                                .start();
                 RidgelineClient client = RidgelineClient.connect(cluster.addresses())) {
             for (int turn = 0; turn < 5; turn++) {
                 measure(client, CHANGING, SplitCostIT::idle);
@@ -53,10 +63,14 @@ class SplitCostIT {
             }
             List<Double> ratios = new ArrayList<>();
             for (int turn = 0; turn < 9; turn++) {
-                ratios.add(measure(client, CHANGING, SplitCostIT::idle).appendsPerSecond() / measure(client, CONTROL, SplitCostIT::idle).appendsPerSecond());
+                ratios.add(
+                        measure(client, CHANGING, SplitCostIT::idle).appendsPerSecond()
+                                / measure(client, CONTROL, SplitCostIT::idle).appendsPerSecond());
             }
             ratios.sort(null);
-            System.out.printf("appends in generation 7 to those in generation 1: %.2f (%.2f to %.2f)%n", ratios.get(4), ratios.getFirst(), ratios.getLast());
+            System.out.printf(
+                    "appends in generation 7 to those in generation 1: %.2f (%.2f to %.2f)%n",
+                    ratios.get(4), ratios.getFirst(), ratios.getLast());
             assertThat(client.partitions()).hasSize(11);
         }
     }
@@ -64,33 +78,55 @@ class SplitCostIT {
     private static void measureChange(RidgelineClient client, String name, LayoutChange change) {
         Operations operations = client.operations();
         Measurement before = measure(client, CHANGING, SplitCostIT::idle);
-        Measurement during = measure(client, CHANGING, () -> {
-            long old = operations.layout().version();
-            operations.changeLayout(change);
-            idle();
-            Awaitility.await().atMost(Duration.ofMinutes(1)).until(operations::layout, layout -> layout.version() > old && layout.settled());
-        });
-        System.out.printf("%s: the longest append took %.0f ms, and %.0f ms in the seconds before%n", name, during.longestMillis(), before.longestMillis());
+        Measurement during =
+                measure(
+                        client,
+                        CHANGING,
+                        () -> {
+                            long old = operations.layout().version();
+                            operations.changeLayout(change);
+                            idle();
+                            Awaitility.await()
+                                    .atMost(Duration.ofMinutes(1))
+                                    .until(
+                                            operations::layout,
+                                            layout -> layout.version() > old && layout.settled());
+                        });
+        System.out.printf(
+                "%s: the longest append took %.0f ms, and %.0f ms in the seconds before%n",
+                name, during.longestMillis(), before.longestMillis());
     }
 
-    private static void idle() { LockSupport.parkNanos(TURN.toNanos()); }
+    private static void idle() {
+        LockSupport.parkNanos(TURN.toNanos());
+    }
 
-    private static Measurement measure(RidgelineClient client, List<String> keys, Runnable meanwhile) {
+    private static Measurement measure(
+            RidgelineClient client, List<String> keys, Runnable meanwhile) {
         AtomicBoolean isDone = new AtomicBoolean();
         LongAdder appends = new LongAdder();
         LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
         long startNanos = System.nanoTime();
-        List<CompletableFuture<Void>> writers = IntStream.range(0, WRITERS).mapToObj(writer -> CompletableFuture.runAsync(() -> {
-            for (int i = writer; !isDone.get(); i += WRITERS) {
-                long sentAt = System.nanoTime();
-                client.append(keys.get(i % keys.size())).event("Written", "{}").send();
-                longestNanos.accumulate(System.nanoTime() - sentAt);
-                appends.increment();
-            }
-        }, Thread::startVirtualThread)).toList();
+        List<CompletableFuture<Void>> writers =
+                IntStream.range(0, WRITERS)
+                        .mapToObj(writer ->
+                                CompletableFuture.runAsync(
+                                        () -> {
+                                            for (int i = writer; !isDone.get(); i += WRITERS) {
+                                                long sentAt = System.nanoTime();
+                                                client.append(keys.get(i % keys.size()))
+                                                        .event("Written", "{}")
+                                                        .send();
+                                                longestNanos.accumulate(System.nanoTime() - sentAt);
+                                                appends.increment();
+                                            }
+                                        },
+                                        Thread::startVirtualThread))
+                        .toList();
         meanwhile.run();
         isDone.set(true);
         writers.forEach(CompletableFuture::join);
-        return new Measurement(appends.sum() * 1e9 / (System.nanoTime() - startNanos), longestNanos.get() / 1e6);
+        return new Measurement(
+                appends.sum() * 1e9 / (System.nanoTime() - startNanos), longestNanos.get() / 1e6);
     }
 }

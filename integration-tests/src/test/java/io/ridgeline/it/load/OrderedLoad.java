@@ -1,6 +1,5 @@
 package io.ridgeline.it.load;
 
-import java.util.Objects;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,8 @@ import org.awaitility.Awaitility;
 /// also a query, and some are transactions over two streams. Every stream is its own partition key.
 public final class OrderedLoad implements AutoCloseable {
     /// The names of the streams.
-    public static final List<String> STREAMS = IntStream.range(0, 96).mapToObj(i -> "account-" + i).toList();
+    public static final List<String> STREAMS =
+            IntStream.range(0, 96).mapToObj(i -> "account-" + i).toList();
 
     private static final int WRITERS = 3;
 
@@ -55,48 +56,73 @@ public final class OrderedLoad implements AutoCloseable {
             List<Append> parts = new ArrayList<>(List.of(append(stream)));
             int kind = random.nextInt(8);
             if (kind == 0) {
-                parts.add(append(streams.get((turn + random.nextInt(1, streams.size())) % streams.size())));
+                parts.add(
+                        append(
+                                streams.get(
+                                        (turn + random.nextInt(1, streams.size()))
+                                                % streams.size())));
                 client.appendAcross(parts.toArray(Append[]::new)).send();
             } else if (kind == 1) {
                 // The position is often in an ancestor by now.
-                parts.getFirst().expectNone(Query.ofTypes("Closed"), searched.getOrDefault(stream, Position.START)).send();
+                parts.getFirst()
+                        .expectNone(
+                                Query.ofTypes("Closed"),
+                                searched.getOrDefault(stream, Position.START))
+                        .send();
             } else {
                 parts.getFirst().send();
             }
             parts.forEach(part -> ids(part.partitionKey()).addAll(part.eventIds()));
             acknowledged.addAndGet(parts.size());
             if (kind == 2) {
-                searched.put(stream, readOwnWrites(stream, searched.getOrDefault(stream, Position.START)));
+                searched.put(
+                        stream,
+                        readOwnWrites(stream, searched.getOrDefault(stream, Position.START)));
             }
         }
     }
 
     private Append append(String stream) {
         int size = ids(stream).size();
-        return client.append(stream).partitionKey(stream).expect(size == 0 ? Expect.noStream() : Expect.version(size - 1L)).event(EventData.json("Booked", "{}"));
+        return client.append(stream)
+                .partitionKey(stream)
+                .expect(size == 0 ? Expect.noStream() : Expect.version(size - 1L))
+                .event(EventData.json("Booked", "{}"));
     }
 
     private Position readOwnWrites(String stream, Position after) {
         QueryResult result = client.key(stream).read(Query.all(), after);
-        if (result.events().isEmpty() || !result.events().getLast().id().equals(ids(stream).getLast())) {
-            throw new AssertionError("the read of %s after %s lacks its last write: %s".formatted(stream, after, result));
+        if (result.events().isEmpty()
+                || !result.events().getLast().id().equals(ids(stream).getLast())) {
+            throw new AssertionError(
+                    "the read of %s after %s lacks its last write: %s"
+                            .formatted(stream, after, result));
         }
         return result.position();
     }
 
     /// {@return the ids of the acknowledged events of a stream, by version}
-    public List<UUID> ids(String stream) { return Objects.requireNonNull(written.get(stream)); }
+    public List<UUID> ids(String stream) {
+        return Objects.requireNonNull(written.get(stream));
+    }
 
     /// {@return the ids of the acknowledged events of all streams}
-    public Map<String, List<UUID>> all() { return Map.copyOf(written); }
+    public Map<String, List<UUID>> all() {
+        return Map.copyOf(written);
+    }
 
     /// Waits until each writer has probably written to each of its streams again.
     public void awaitRound() {
         long target = acknowledged.get() + 2L * STREAMS.size();
-        Awaitility.await("more writes").atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(20)).until(() -> {
-            writers.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
-            return acknowledged.get() >= target;
-        });
+        Awaitility.await("more writes")
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(20))
+                .until(() -> {
+                    writers.stream()
+                            .filter(CompletableFuture::isDone)
+                            .forEach(CompletableFuture::join);
+                    return acknowledged.get() >= target;
+                });
     }
 
     /// Stops the writers, and fails if one of their requests has failed.

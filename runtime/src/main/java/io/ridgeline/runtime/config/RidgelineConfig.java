@@ -74,8 +74,8 @@ public interface RidgelineConfig {
     @WithDefault("9000")
     int managementPort();
 
-    /// The number of partitions with which the cluster is founded, 1 to 4096. Splits and merges do not
-/// change this setting.
+    /// The number of partitions with which the cluster is founded, 1 to 4096. Splits and merges do
+    /// not change this setting.
     @WithDefault("32")
     int partitions();
 

@@ -1,7 +1,6 @@
 package io.ridgeline.runtime.read;
 
 import com.google.protobuf.ByteString;
-import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.ReadIndexRequest;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -18,12 +17,12 @@ import java.util.concurrent.TimeUnit;
 /// Reads a stream in a replica on this node, for the node itself. All methods block. One instance
 /// sees the events up to one position.
 public final class InternalStreamReader {
-    private final Partition partition;
+    private final KeyPartitions partitions;
     private final StreamKey stream;
     private final ReadIndex.UpTo end;
 
-    private InternalStreamReader(Partition partition, StreamKey stream, ReadIndex.UpTo end) {
-        this.partition = partition;
+    private InternalStreamReader(KeyPartitions partitions, StreamKey stream, ReadIndex.UpTo end) {
+        this.partitions = partitions;
         this.stream = stream;
         this.end = end;
     }
@@ -32,7 +31,9 @@ public final class InternalStreamReader {
     ///
     /// @throws RefusedException if the replica cannot confirm that in time
     public static InternalStreamReader linearizable(
-            ReadService reads, Partition partition, StreamKey stream, Duration timeout) {
+            ReadService reads, StreamKey stream, Duration timeout) {
+        KeyPartitions partitions = reads.localPartitionsOfKey(stream.partitionKey());
+        Partition partition = partitions.owner();
         CompletableFuture<ReadIndex> answer = new CompletableFuture<>();
         reads.readIndexes()
                 .request(
@@ -45,7 +46,9 @@ public final class InternalStreamReader {
         return switch (answer.completeOnTimeout(
                         stalled, 2 * timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .join()) {
-            case ReadIndex.UpTo end -> new InternalStreamReader(partition, stream, end);
+            case ReadIndex.UpTo end when end.end() != null ->
+                    throw new RefusedException(ReadRefusals.awaitingChildren(partition.id()));
+            case ReadIndex.UpTo end -> new InternalStreamReader(partitions, stream, end);
             case ReadIndex.Refused refused -> throw new RefusedException(refused.refusal());
         };
     }
@@ -53,15 +56,12 @@ public final class InternalStreamReader {
     /// {@return a reader of the events that this node knows to be confirmed}
     ///
     /// @throws RefusedException if the replica cannot be read
-    public static InternalStreamReader local(Partition partition, StreamKey stream) {
-        PartitionView state = partition.published();
-        if (!state.readable()) {
-            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
-        }
+    public static InternalStreamReader local(ReadService reads, StreamKey stream) {
+        KeyPartitions partitions = reads.localPartitionsOfKey(stream.partitionKey());
         return new InternalStreamReader(
-                partition,
+                partitions,
                 stream,
-                new ReadIndex.UpTo(state.watermark().index(), state.lastSequence()));
+                ReadIndex.UpTo.of(CallReadIndexes.readable(partitions.owner())));
     }
 
     /// {@return the next events from a version on; empty at the end}
@@ -70,8 +70,7 @@ public final class InternalStreamReader {
     /// @throws RefusedException if the replica cannot be read
     public List<InternalEvent> read(long fromVersion, int bytesMax) {
         List<InternalEvent> events = new ArrayList<>();
-        PartitionCursor cursor =
-                new PartitionCursor(partition, stream, Direction.FORWARD, fromVersion);
+
         EventSink sink =
                 (_, _, event) ->
                         events.add(
@@ -81,9 +80,14 @@ public final class InternalStreamReader {
                                         event.type(),
                                         ByteString.copyFrom(event.data())));
         try {
-            boolean mayHaveMore = true;
-            while (events.isEmpty() && mayHaveMore) {
-                mayHaveMore = cursor.read(end, bytesMax, sink);
+            for (Partition partition : partitions.all()) {
+                PartitionCursor cursor =
+                        new PartitionCursor(partition, stream, Direction.FORWARD, fromVersion);
+                boolean mayHaveMore = true;
+                while (events.isEmpty() && mayHaveMore) {
+                    mayHaveMore = cursor.read(partitions.endOf(partition, end), bytesMax, sink);
+                }
+                CallReadIndexes.readable(partition);
             }
         } catch (StorageException e) {
             throw new RefusedException(ReadRefusals.storageFailed(e));

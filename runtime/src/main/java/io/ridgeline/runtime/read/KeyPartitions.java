@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.read;
 
 import io.ridgeline.engine.query.TrimmedEvents;
+import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.StreamKey;
 import java.util.List;
@@ -45,6 +46,15 @@ record KeyPartitions(List<Partition> all) {
                                 .firstVersion(stream))
                 .max()
                 .orElseThrow();
+    }
+
+    /// {@return the position up to which one of the partitions is read}
+    ///
+    /// @throws RefusedException if it is an ancestor that cannot be read at the moment
+    ReadIndex.UpTo endOf(Partition partition, ReadIndex.UpTo ofOwner) {
+        return partition == owner()
+                ? ofOwner
+                : ReadIndex.UpTo.of(CallReadIndexes.readable(partition));
     }
 
     /// {@return the last entry to read in one of the partitions}

@@ -210,6 +210,10 @@ public final class ReadService implements AutoCloseable {
         return unreadResponses;
     }
 
+    KeyPartitions localPartitionsOfKey(String key) {
+        return planner.localPartitionsOfKey(key);
+    }
+
     Lineage lineage() {
         return requirePartitions().lineage();
     }

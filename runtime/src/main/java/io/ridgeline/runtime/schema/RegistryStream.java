@@ -107,14 +107,11 @@ final class RegistryStream {
     }
 
     private RegistryPage readHere(RegistryPage.Request request) {
-        Partition partition = partition();
-        if (!partition.servesReads()) {
-            throw notReady("it has no replica");
-        }
+
         InternalStreamReader reader =
                 request.isLinearizable()
-                        ? InternalStreamReader.linearizable(reads, partition, KEY, READ_TIMEOUT)
-                        : InternalStreamReader.local(partition, KEY);
+                        ? InternalStreamReader.linearizable(reads, KEY, READ_TIMEOUT)
+                        : InternalStreamReader.local(reads, KEY);
         boolean restarts =
                 request.nextVersion() > 0
                         && reader.read(request.nextVersion() - 1, 1).stream()

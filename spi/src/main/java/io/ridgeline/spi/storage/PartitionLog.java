@@ -18,9 +18,9 @@ public interface PartitionLog {
     LogState state();
 
     /// Appends an entry at the end of the log.
-///
-/// The versions of a stream rise, but need not begin at 0: in the child of a split or merge, they
-/// continue those of the parent.
+    ///
+    /// The versions of a stream rise, but need not begin at 0: in the child of a split or merge,
+    /// they continue those of the parent.
     ///
     /// @param entry its index must be one above the last one, and its epoch must not be lower than
     ///   the last one; if it has events, they must begin at the next sequence
