@@ -84,7 +84,8 @@ public final class Failback {
         if (successor == null) {
             candidate = null;
             dueAt = Long.MAX_VALUE;
-        } else if (!successor.equals(candidate)) {
+        } else if (!successor.equals(candidate)
+                || (isLeaving() && dueAt - context.now() > context.timings().stepNanos())) {
             candidate = successor;
             dueAt = context.now() + (isLeaving() ? context.timings().stepNanos() : delay.nanos());
             context.wakeBy(dueAt);

@@ -167,7 +167,7 @@ final class EngineEventLogger {
                             e.finished()
                                     ? "restored {} from a backup"
                                     : "restoring {} from a backup; clients must wait until it is finished");
-            case EngineEvent.Ended e -> info("{} has ended, and continues in " + e.children());
+            case EngineEvent.Ended e -> info("ended {}, whose keys continue in " + e.children());
             case EngineEvent.EndPostponed _ ->
                     warn(
                             "{} cannot be split or merged yet, because keys stay locked or the disk is full; it tries again. See 'ridgeline transaction list'");

@@ -28,6 +28,11 @@ final class MembershipScenarios {
                 new AdaptationPolicy(AdaptationPolicy.Mode.REPLICAS, 2, 3, ADAPT_AFTER_NANOS);
         return List.of(
                 new Scenario(
+                        "N6: the coordinator must leave while it waits to hand back",
+                        List.of(),
+                        new Scenario.Setup(3),
+                        MembershipScenarios::leaveDuringFailbackDelay),
+                new Scenario(
                         "N1: a change that the old set never saw",
                         List.of("CHANGE_NEEDS_OLD"),
                         new Scenario.Setup(4),
@@ -256,5 +261,18 @@ final class MembershipScenarios {
         SimNode b = driver.awaitCoordinator();
         driver.run(2);
         driver.appendAcknowledged(b);
+    }
+
+    /// The successor is the same in both cases, but only a failback waits for half a minute.
+    private static void leaveDuringFailbackDelay(ScenarioDriver driver) {
+        SimNode preferred = driver.node(0);
+        driver.startUpgraded();
+        driver.crash(preferred);
+        driver.await("takeover", 10, () -> driver.coordinator() != null);
+        driver.start(preferred);
+        driver.place(driver.node(0), driver.node(1), driver.node(2));
+        driver.run(3);
+        driver.place(preferred);
+        driver.await("transfer", 5, () -> driver.coordinates(preferred));
     }
 }
