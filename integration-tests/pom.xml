@@ -33,6 +33,8 @@
     <!-- A checkout of the previous release, which UpgradeIT upgrades; see docs/verification.md. -->
     <it.previous/>
     <it.excluded.tags>long</it.excluded.tags>
+    <!-- Most tests wait for timeouts half of the time, so two classes run at once. Measurements run alone. -->
+    <it.forks>2</it.forks>
   </properties>
 
   <dependencies>
@@ -249,6 +251,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
+          <forkCount>${it.forks}</forkCount>
           <excludedGroups>${it.excluded.tags}</excludedGroups>
           <systemPropertyVariables>
             <ridgeline.root>${project.basedir}/..</ridgeline.root>
@@ -288,6 +291,7 @@
       </activation>
       <properties>
         <it.excluded.tags/>
+        <it.forks>1</it.forks>
         <test.jit/>
         <it.kill.rounds>30</it.kill.rounds>
       </properties>
