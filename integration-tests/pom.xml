@@ -256,6 +256,7 @@
           <systemPropertyVariables>
             <ridgeline.root>${project.basedir}/..</ridgeline.root>
             <ridgeline.work>${project.build.directory}/it</ridgeline.work>
+            <ridgeline.fork>${surefire.forkNumber}</ridgeline.fork>
             <ridgeline.version>${project.version}</ridgeline.version>
             <ridgeline.repository>${settings.localRepository}</ridgeline.repository>
             <it.kill.rounds>${it.kill.rounds}</it.kill.rounds>

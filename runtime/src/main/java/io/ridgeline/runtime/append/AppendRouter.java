@@ -106,7 +106,8 @@ public final class AppendRouter {
 
     /// {@return why a valid append cannot be submitted; null if it can}
     @Nullable Refusal check(ParsedAppend append, Transaction transaction, CallAccess access) {
-        Refusal forbidden = access.check(transaction, append.conditions());
+        // With a mismatch, the only condition is the server's own.
+Refusal forbidden = access.check(transaction, append.mismatch() == null ? append.conditions() : List.of());
         if (forbidden != null) {
             return forbidden;
         }

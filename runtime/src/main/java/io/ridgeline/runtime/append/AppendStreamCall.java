@@ -143,10 +143,10 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         routed.submit();
         boolean pause = waiting >= router.callAppendsMax() || waitingBytes >= router.callBytesMax();
         if (pause) {
-            paused = true;
             if (tracked != null && !tracked.pause()) {
                 endWith(RequestLimiter.overloaded());
             }
+            paused = true;
         } else {
             call.request(1);
         }
@@ -214,6 +214,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         while (isFrontAnswered() && (cancelled || call.isReady())) {
             sendMessage();
         }
+        resumeIfPossible();
         if (isFrontAnswered()) {
             unread.onUnread((long) unansweredAppends.get() * ANSWER_BYTES);
         } else {
@@ -253,15 +254,17 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
                         out, CoordinatorHint.of(partition, router.addresses()));
             }
         }
-        int waiting = unansweredAppends.addAndGet(-results);
-        long waitingBytes = unansweredBytes.addAndGet(-bytes);
-        if (cancelled) {
-            return;
-        }
+        unansweredAppends.addAndGet(-results);
+        unansweredBytes.addAndGet(-bytes);
+        if (!cancelled) {
         call.sendMessage(out.toMessage());
-        if (paused
-                && waiting <= router.callAppendsMax() / 2
-                && waitingBytes <= router.callBytesMax() / 2) {
+        }
+    }
+
+    private void resumeIfPossible() {
+        if (paused && !cancelled && !closed
+                && unansweredAppends.get() <= router.callAppendsMax() / 2
+                && unansweredBytes.get() <= router.callBytesMax() / 2) {
             paused = false;
             if (tracked != null) {
                 tracked.resume();

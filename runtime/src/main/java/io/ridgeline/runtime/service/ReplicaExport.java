@@ -6,6 +6,7 @@ import io.ridgeline.api.v1.ExportReplicaResponse;
 import io.ridgeline.engine.CommandResult;
 import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.query.TrimmedEvents;
+import io.ridgeline.runtime.access.InternalStreams;
 import io.ridgeline.runtime.refusal.CommandRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
@@ -77,7 +78,7 @@ final class ReplicaExport {
                     Transaction transaction = entry.transaction();
                     Events events = transaction.events();
                     while (out.length() < PAGE_BYTES && events.next()) {
-                        if (events.sequence() >= next && !trimmed.contains(transaction, events)) {
+                        if (events.sequence() >= next && !trimmed.contains(transaction, events) && !events.stream().equals(InternalStreams.SCHEMAS)) {
                             RecordedEventWriter.write(
                                     out,
                                     ExportReplicaResponse.EVENTS_FIELD_NUMBER,

@@ -39,6 +39,8 @@ final class JsonCompatibility {
                     List.of("multipleOf"),
                     List.of("uniqueItems"),
                     List.of("propertyNames"),
+List.of("contentEncoding", "contentMediaType"),
+List.of("notAllowed"),
                     List.of("allOf"),
                     List.of("anyOf"),
                     List.of("oneOf"),

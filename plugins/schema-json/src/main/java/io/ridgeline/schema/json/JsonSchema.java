@@ -20,6 +20,8 @@ import io.ridgeline.spi.schema.ParsedSchema;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -38,7 +40,8 @@ final class JsonSchema implements ParsedSchema {
                     SpecificationVersion.DRAFT_2019_09,
                     SpecificationVersion.DRAFT_7);
 
-    /// Refuses duplicate names, since a consumer might use the value that was not checked.
+    /// Refuses duplicate names, since a consumer might use the value that was not checked. Names
+/// are not cached, or clients could fill the heap with them.
     private static final ObjectMapper JSON =
             new ObjectMapper(
                             JsonFactory.builder()
@@ -48,7 +51,7 @@ final class JsonSchema implements ParsedSchema {
                                                     .maxTokenCount(TOKENS_MAX)
                                                     .maxNumberLength(NUMBER_LENGTH_MAX)
                                                     .build())
-                                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                                     .build())
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
@@ -136,9 +139,8 @@ final class JsonSchema implements ParsedSchema {
     }
 
     private static JsonNode read(ByteBuffer bytes) throws IOException {
-        byte[] text = new byte[bytes.remaining()];
-        bytes.get(text);
-        JsonNode document = JSON.readTree(text);
+        // From bytes, Jackson would also accept UTF-16, which consumers do not expect.
+        JsonNode document = JSON.readTree(StandardCharsets.UTF_8.newDecoder().decode(bytes).toString());
         if (document.isMissingNode()) {
             throw new EOFException("it is empty");
         }
@@ -148,7 +150,8 @@ final class JsonSchema implements ParsedSchema {
     /// Jackson's own messages quote the data, which does not belong in logs.
     private static String describe(IOException failure) {
         return switch (failure) {
-            case StreamConstraintsException _ ->
+            case CharacterCodingException _ -> "not JSON: it is not in UTF-8";
+case StreamConstraintsException _ ->
                     "the JSON exceeds a limit: %d levels, %d tokens, or %d digits of a number"
                             .formatted(DEPTH_MAX, TOKENS_MAX, NUMBER_LENGTH_MAX);
             case JsonProcessingException json when json.getLocation() != null ->

@@ -7,12 +7,14 @@ import io.ridgeline.spi.schema.InvalidSchemaException;
 import io.ridgeline.spi.schema.SchemaFormat;
 import io.ridgeline.spi.tck.SchemaFormatContract;
 import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Single quotes in the JSON of these tests stand for double quotes.
 class JsonSchemaTest extends SchemaFormatContract {
@@ -106,7 +108,13 @@ class JsonSchemaTest extends SchemaFormatContract {
                 .hasMessageContaining(reason);
     }
 
-    /// Without the limits, these checks would take years, or fill the heap.
+    @ParameterizedTest
+@ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-32", "ISO-8859-1"})
+void dataInAnotherEncodingIsAMismatch(String encoding) {
+ assertThat(parse("{}").findMismatch(Charset.forName(encoding).encode("\"ä\""))).isPresent();
+}
+
+/// Without the limits, these checks would take years, or fill the heap.
     @Test
     void hostileInputIsAMismatch() {
         assertThat(mismatch("{'pattern':'^(.*a){30}$'}", "'" + "a".repeat(10_000) + "!'"))
@@ -140,6 +148,7 @@ class JsonSchemaTest extends SchemaFormatContract {
                     {'maxLength':2} | {} | maxLength is 2 for the reader, but not set
                     {'maxItems':2} | {'maxItems':3} | maxItems
                     {'pattern':'a'} | {} | cannot judge a change of pattern
+                    {'contentEncoding':'base64'} | {} | cannot judge a change of contentEncoding
                     {'required':['a']} | {} | $.a: the reader requires it
                     {'items':{'type':'integer'}} | {'items':{'type':'number'}} | $[*]: the writer allows
                     {'additionalProperties':false} | {'properties':{'a':{}},'additionalProperties':false} | $.a: the writer allows it
