@@ -196,6 +196,22 @@ class SplitTest {
     }
 
     @Test
+    void aSubscriptionFromTheEndGetsNoOldEventsOfChildrenThatTheRoutingLacks() {
+        client.partitions();
+        servers.forEach(FakeServer::freezeRouting);
+        changeThreeTimes();
+        try (Subscription subscription = client.subscribe(Source.all()).fromEnd().start(recorder)) {
+            await().atMost(PATIENCE).until(() -> servers.get(0).subscriptions() > 0);
+            servers.forEach(FakeServer::thawRouting);
+            recorder.awaitCaughtUp();
+            assertThat(readAll(subscription.position())).isEmpty();
+            appendRound();
+            recorder.awaitEvents(STREAMS.size());
+            assertVersions(recorder.events, 3, 3);
+        }
+    }
+
+    @Test
     void aSubscriptionFromTheEndLosesNothingWhenItsOnlyNodeLacksAChild() {
         FakeServer.cluster(servers, List.of(Set.of(0, 1, 2, 3, 4), Set.of(5), Set.of()));
         appendRound();

@@ -57,6 +57,8 @@ import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.api.v1.TransferPartitionRequest;
 import io.ridgeline.client.AccessDeniedException;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.EventData;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.RidgelineClient;
@@ -130,6 +132,7 @@ class AccessIT {
                         .with("ridgeline.auth.users", USERS.toString())
                         .with("ridgeline.auth.jwt.keys", keys.toString())
                         .with("ridgeline.auth.jwt.issuer", ISSUER)
+                        .with("ridgeline.schema.validation", "enforce")
                         .start();
     }
 
@@ -476,6 +479,13 @@ class AccessIT {
             assertThatThrownBy(() -> client.append("yours-1").event("Happened", "{}").send())
                     .isInstanceOf(AccessDeniedException.class)
                     .hasMessageContaining("yours-1");
+            EventData unknownSchema = EventData.json("Happened", "{}").withSchemaId(9);
+            assertThatThrownBy(() -> client.append("mine-1").event(unknownSchema).send())
+                    .isInstanceOfSatisfying(
+                            RidgelineException.class,
+                            failure ->
+                                    assertThat(failure.code())
+                                            .isEqualTo(ErrorCode.SCHEMA_MISMATCH));
         }
         try (RidgelineClient client = client().token("wrong").build()) {
             assertThatThrownBy(() -> client.append("mine-1").event("Happened", "{}").send())

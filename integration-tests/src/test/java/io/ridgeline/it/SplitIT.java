@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.Consistency;
+import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.EventData;
@@ -404,6 +405,11 @@ class SplitIT {
                             summary.partition() == 3
                                     && summary.lastVersion()
                                             == (summary.stream().equals(FOLLOWED) ? 3 : 0));
+
+            ListStreamsRequest ofUnknownChild =
+                    ListStreamsRequest.newBuilder().setPageToken("4:0:3").build();
+            assertThatThrownBy(() -> node.admin().listStreams(ofUnknownChild))
+                    .hasMessageContaining("partition 4");
 
             assertThat(client.schemas().list("Count"))
                     .extracting(schema -> schema.schemaId())

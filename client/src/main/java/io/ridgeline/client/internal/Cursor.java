@@ -6,6 +6,7 @@ import io.ridgeline.client.Position;
 import io.ridgeline.client.Source;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -92,6 +93,13 @@ public final class Cursor {
     void expect(Set<Integer> partitions) {
         placed = isAnchored();
         expected = new HashSet<>(partitions);
+    }
+
+    /// Lets a child begin at its end, in place of parents that had ended before.
+    void expectChild(int child, List<Integer> parents) {
+        Set<Integer> atEnd = Objects.requireNonNull(expected);
+        parents.forEach(atEnd::remove);
+        atEnd.add(child);
     }
 
     /// Places the reader before the first event of a child, unless that begins at its end. This

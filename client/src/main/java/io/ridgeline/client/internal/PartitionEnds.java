@@ -4,6 +4,7 @@ import io.ridgeline.api.v1.SubscribeFrame.PartitionEnded;
 import io.ridgeline.client.Lineage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -19,6 +20,10 @@ public final class PartitionEnds {
 
     boolean contains(int partition) {
         return children.containsKey(partition);
+    }
+
+    Set<Integer> partitions() {
+        return children.keySet();
     }
 
     int count() {

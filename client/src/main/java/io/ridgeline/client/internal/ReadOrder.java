@@ -22,8 +22,6 @@ final class ReadOrder {
     private ClusterMap reviewedMap = ClusterMap.UNKNOWN;
     private int reviewedEnds;
 
-    /// @param map for a reader that begins at the end, it must be up to date: the children of the
-    ///   partitions with slots are read from their start
     ReadOrder(Cursor cursor, ClusterMap map) {
         this.cursor = cursor;
         Set<Integer> atEnd = new HashSet<>();
@@ -50,6 +48,10 @@ final class ReadOrder {
     SortedSet<Integer> takeDue(ClusterMap map) {
         reviewedMap = map;
         reviewedEnds = cursor.ends().count();
+        // An end that arrives before any position was there before the reader: the map was old.
+        cursor.ends().partitions().stream()
+                .filter(ended -> !cursor.knows(ended))
+                .forEach(past::add);
         Set<Integer> finished = new HashSet<>(past);
         for (int implied : map.lineage().ancestorsOf(cursor.position().partitions().keySet())) {
             // If it has slots, the map lacks one of its children, which its end will name.
@@ -65,13 +67,22 @@ final class ReadOrder {
                                 && parents.stream().allMatch(it -> isFinished(it, finished))
                                 && begun.add(partition)) {
                             due.add(partition);
-                            if (!parents.isEmpty()) {
-                                cursor.beginChild(partition, parents);
-                            }
+                            begin(partition, parents);
                         }
                     });
         }
         return due;
+    }
+
+    private void begin(int partition, List<Integer> parents) {
+        if (parents.isEmpty()) {
+            return;
+        }
+        if (past.containsAll(parents)) {
+            cursor.expectChild(partition, parents);
+        } else {
+            cursor.beginChild(partition, parents);
+        }
     }
 
     private boolean isFinished(int partition, Set<Integer> unreported) {

@@ -5,7 +5,9 @@ import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
+import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 
 /// Finds the events of a partition key that match a query, page by page. Reads and conditions both
 /// use it, so they agree on what matches. Not thread-safe.
@@ -55,11 +57,30 @@ public final class QueryCursor {
             long lastSequence,
             int bytesMax,
             BiPredicate<Transaction, Events> onMatch) {
+        read(
+                reader,
+                lastIndex,
+                lastSequence,
+                bytesMax,
+                entries -> TrimmedEvents.among(entries, reader, lastIndex),
+                onMatch);
+    }
+
+    /// Searches the next page of a partition to which the trims of other logs apply too.
+    ///
+    /// @param trims finds the trimmed events among the entries of a page
+    public void read(
+            LogReader reader,
+            long lastIndex,
+            long lastSequence,
+            int bytesMax,
+            Function<List<Entry>, TrimmedEvents> trims,
+            BiPredicate<Transaction, Events> onMatch) {
         if (position >= lastSequence) {
             return;
         }
         Search.Page page = reader.search(search.after(position), lastIndex, bytesMax);
-        TrimmedEvents trimmed = TrimmedEvents.among(page.candidates(), reader, lastIndex);
+        TrimmedEvents trimmed = trims.apply(page.candidates());
         long bytes = 0;
         for (Entry entry : page.candidates()) {
             bytes += entry.lengthBytes();

@@ -107,7 +107,9 @@ public final class AppendRouter {
     /// {@return why a valid append cannot be submitted; null if it can}
     @Nullable Refusal check(ParsedAppend append, Transaction transaction, CallAccess access) {
         // With a mismatch, the only condition is the server's own.
-Refusal forbidden = access.check(transaction, append.mismatch() == null ? append.conditions() : List.of());
+        Refusal forbidden =
+                access.check(
+                        transaction, append.mismatch() == null ? append.conditions() : List.of());
         if (forbidden != null) {
             return forbidden;
         }

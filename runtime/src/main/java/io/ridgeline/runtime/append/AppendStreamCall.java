@@ -257,12 +257,14 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         unansweredAppends.addAndGet(-results);
         unansweredBytes.addAndGet(-bytes);
         if (!cancelled) {
-        call.sendMessage(out.toMessage());
+            call.sendMessage(out.toMessage());
         }
     }
 
     private void resumeIfPossible() {
-        if (paused && !cancelled && !closed
+        if (paused
+                && !cancelled
+                && !closed
                 && unansweredAppends.get() <= router.callAppendsMax() / 2
                 && unansweredBytes.get() <= router.callBytesMax() / 2) {
             paused = false;

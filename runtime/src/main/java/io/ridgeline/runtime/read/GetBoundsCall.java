@@ -3,7 +3,6 @@ package io.ridgeline.runtime.read;
 import io.grpc.ServerCall;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
-import io.ridgeline.engine.EngineEvent.Transfer.Step;
 import io.ridgeline.engine.PartitionEnd;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.ReadRefusals;

@@ -3,7 +3,6 @@ package io.ridgeline.runtime.read;
 import io.grpc.ServerCall;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetEventRequest;
-import io.ridgeline.engine.EngineEvent.Transfer.Step;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -111,13 +110,15 @@ final class GetEventCall extends StreamingCall<GetEventRequest> {
         String key = received.getPartitionKey();
         Collection<Partition> searched =
                 key.isEmpty()
-                        ? planner.partitions(received.getPartitionsList())
+                        ? planner.partitions(received.getPartitionsList()).stream()
+                                .filter(Partition::servesReads)
+                                .toList()
                         : List.of(planner.localPartitionsOfKey(key).owner());
         SortedMap<PartitionId, Long> visible =
                 planner.sequences("visible", received.getVisible(), searched);
         for (Partition partition : searched) {
             Long sequence = visible.get(partition.id());
-            if (sequence != null && partition.servesReads()) {
+            if (sequence != null) {
                 readIndexes.require(partition, sequence, deadlineNanos);
             }
         }

@@ -189,21 +189,14 @@ final class PartitionCursor {
                 end.index(),
                 end.lastSequence(),
                 bytesMax,
-                (transaction, event) ->
-                        (end.end() != null && isTrimmed(transaction, event, end))
-                                || sink.accept(partition, transaction, event));
+                entries -> Trims.among(entries, partition, end.index()),
+                (transaction, event) -> sink.accept(partition, transaction, event));
         if (!partition.published().readable()) {
             // A log that was just deleted for a rebuild has no matches, which proves nothing.
             throw new RefusedException(ReadRefusals.unreadable(partition.id()));
         }
         next = matches.position() + 1;
         return true;
-    }
-
-    /// The search knows only the trims of this partition.
-    private boolean isTrimmed(Transaction transaction, Events event, ReadIndex.UpTo end) {
-        return Trims.of(transaction.streams().get(event.streamPlace()), partition, end.index())
-                .contains(transaction, event);
     }
 
     private boolean readStream(StreamKey key, long lastIndex, int bytesMax, EventSink sink) {

@@ -3,7 +3,6 @@ package io.ridgeline.runtime.read;
 import io.grpc.ServerCall;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.ReadResponse;
-import io.ridgeline.engine.EngineEvent.Transfer.Step;
 import io.ridgeline.engine.PartitionEnd;
 import io.ridgeline.engine.query.ReadOrder;
 import io.ridgeline.runtime.access.CallAccess;

@@ -125,11 +125,16 @@ final class ReadPlanner {
                                 request.getPartitionKey(),
                                 QueryParser.parse(request.getFilter()),
                                 start.sequence()));
+        // Only the coordinator knows whether an offset beyond the end of this replica is in a
+        // child.
+        boolean mayBeInChild =
+                !request.hasAfter()
+                        && start.sequence() > start.partition().published().lastSequence();
         return plan(
                 ReadPlan.Scope.KEY,
                 new ReadPlan.Part(cursor, following(cursor, ofKey.all()), ofKey.owner(), visible),
                 limit(request.hasLimit(), request.getLimit()),
-                request.getConsistency(),
+                mayBeInChild ? Consistency.LINEARIZABLE : request.getConsistency(),
                 request.getFilter());
     }
 

@@ -11,6 +11,7 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.event.StreamKey;
@@ -88,10 +89,14 @@ public final class StreamListing {
         }
         int first = Integer.parseInt(token.group(1));
         int firstSearched = token.group(3) == null ? first : Integer.parseInt(token.group(3));
+        Partition named = partitions.get(new PartitionId(first));
+        if (named == null || !named.hasBegun()) {
+            throw new RefusedException(ReadRefusals.notBegun(new PartitionId(first)));
+        }
         boolean isFirst = true;
         for (Partition owner : partitions.all()) {
             int number = owner.id().value();
-            if (number < first || !owner.children().isEmpty()) {
+            if (number < first || hasHandedOver(owner, partitions)) {
                 continue;
             }
             for (Partition searched : withAncestors(owner)) {
@@ -128,6 +133,15 @@ public final class StreamListing {
             }
         }
         return page.build();
+    }
+
+    private static boolean hasHandedOver(Partition partition, PartitionTable partitions) {
+        List<Partition> begun = partition.begunChildren();
+        if (!begun.isEmpty()
+                && begun.size() < partitions.lineage().childrenOf(partition.id()).size()) {
+            throw new RefusedException(ReadRefusals.awaitingChildren(partition.id()));
+        }
+        return !begun.isEmpty();
     }
 
     private static List<Partition> withAncestors(Partition partition) {

@@ -30,11 +30,11 @@ record StreamVersionLookup(StreamKey stream) {
     ///
     /// @param lastIndex the last log entry to consider
     long firstVersionAfter(Partition partition, long sequence, long lastIndex) {
-        long low = 0;
         long high = nextVersion(partition, lastIndex);
-        if (high > 0 && sequence(partition, high - 1, lastIndex) <= sequence) {
+        if (high == 0 || sequence(partition, high - 1, lastIndex) <= sequence) {
             return high;
         }
+        long low = firstVersion(partition, lastIndex);
         while (low < high) {
             long middle = (low + high) >>> 1;
             if (sequence(partition, middle, lastIndex) > sequence) {
@@ -44,6 +44,15 @@ record StreamVersionLookup(StreamKey stream) {
             }
         }
         return low;
+    }
+
+    /// In a child, a stream continues at the version that it had reached in the parent.
+    private long firstVersion(Partition partition, long lastIndex) {
+        return partition.reader().stream(stream, 0, Direction.FORWARD, lastIndex, 1).stream()
+                .map(Entry::transaction)
+                .mapToLong(first -> first.firstVersion(first.streams().indexOf(stream)))
+                .findFirst()
+                .orElse(0);
     }
 
     /// {@return the sequence of an event of the stream; -1 if it does not exist}

@@ -5,7 +5,6 @@ import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
-import io.ridgeline.engine.EngineEvent.Transfer.Step;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;

@@ -6,12 +6,14 @@ import io.ridgeline.api.v1.Subscriber;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToDoubleBiFunction;
@@ -118,15 +120,17 @@ public final class SubscriberProgress {
         position.getPartitionsList()
                 .forEach(each -> sequences.put(each.getPartition(), each.getSequence()));
         for (SubscribedPartition each : partitions) {
-            // A client may leave out the partitions that a child in its position implies.
-            boolean isImplied =
-                    each.partition().children().stream()
-                            .anyMatch(child -> sequences.containsKey(child.id().value()));
             each.onTaken(
-                    isImplied
+                    isImplied(each.partition(), sequences.keySet())
                             ? each.partition().published().lastVisibleSequence()
                             : sequences.getOrDefault(each.partition().id().value(), -1L));
         }
+    }
+
+    /// A client may leave out the ancestors of the partitions in its position.
+    private static boolean isImplied(Partition partition, Set<Integer> named) {
+        return partition.begunChildren().stream()
+                .anyMatch(child -> named.contains(child.id().value()) || isImplied(child, named));
     }
 
     /// Measures the lag. May block on the disk.

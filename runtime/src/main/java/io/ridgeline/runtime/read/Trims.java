@@ -36,7 +36,7 @@ final class Trims {
             long lastIndex,
             BiFunction<LogReader, Long, TrimmedEvents> lookup) {
         TrimmedEvents trimmed = lookup.apply(partition.reader(), lastIndex);
-        for (Partition child : partition.children()) {
+        for (Partition child : partition.begunChildren()) {
             if (child.servesReads() && child.published().readable()) {
                 trimmed = trimmed.plus(find(child, child.published().watermark().index(), lookup));
             }

@@ -17,6 +17,7 @@ import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.event.Slots;
+import java.util.Collection;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -45,6 +46,17 @@ final class GetRoutingCall extends ServerCall.Listener<GetRoutingRequest> {
     }
 
     private static GetRoutingResponse response(RunningNode running) {
+        // A child that begins meanwhile would be listed without its slots.
+        while (true) {
+            Collection<Partition> begun = running.partitions().all();
+            GetRoutingResponse response = response(running, begun);
+            if (running.partitions().all().size() == begun.size()) {
+                return response;
+            }
+        }
+    }
+
+    private static GetRoutingResponse response(RunningNode running, Collection<Partition> begun) {
         PartitionTable table = running.partitions();
         GetRoutingResponse.Builder response = GetRoutingResponse.newBuilder();
         int first = 0;
@@ -58,7 +70,7 @@ final class GetRoutingCall extends ServerCall.Listener<GetRoutingRequest> {
             }
         }
         SortedSet<NodeId> nodes = new TreeSet<>();
-        for (Partition partition : table.all()) {
+        for (Partition partition : begun) {
             response.addCoordinators(CoordinatorHint.of(partition, running::clientAddress));
             response.addReplicas(
                     PartitionReplicas.newBuilder()

@@ -78,7 +78,9 @@ final class ReplicaExport {
                     Transaction transaction = entry.transaction();
                     Events events = transaction.events();
                     while (out.length() < PAGE_BYTES && events.next()) {
-                        if (events.sequence() >= next && !trimmed.contains(transaction, events) && !events.stream().equals(InternalStreams.SCHEMAS)) {
+                        if (events.sequence() >= next
+                                && !trimmed.contains(transaction, events)
+                                && !events.stream().equals(InternalStreams.SCHEMAS)) {
                             RecordedEventWriter.write(
                                     out,
                                     ExportReplicaResponse.EVENTS_FIELD_NUMBER,

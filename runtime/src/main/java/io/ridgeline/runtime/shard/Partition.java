@@ -101,7 +101,7 @@ public final class Partition {
     }
 
     /// {@return the children that have begun}
-    public List<Partition> children() {
+    public List<Partition> begunChildren() {
         List<Partition> all = children;
         return all.isEmpty() ? all : all.stream().filter(Partition::hasBegun).toList();
     }

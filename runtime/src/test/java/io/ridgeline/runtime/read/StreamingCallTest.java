@@ -3,7 +3,6 @@ package io.ridgeline.runtime.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.ridgeline.engine.EngineEvent.Transfer.Step;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.wire.RecordingServerCall;

@@ -41,7 +41,7 @@ final class JsonSchema implements ParsedSchema {
                     SpecificationVersion.DRAFT_7);
 
     /// Refuses duplicate names, since a consumer might use the value that was not checked. Names
-/// are not cached, or clients could fill the heap with them.
+    /// are not cached, or clients could fill the heap with them.
     private static final ObjectMapper JSON =
             new ObjectMapper(
                             JsonFactory.builder()
@@ -140,7 +140,8 @@ final class JsonSchema implements ParsedSchema {
 
     private static JsonNode read(ByteBuffer bytes) throws IOException {
         // From bytes, Jackson would also accept UTF-16, which consumers do not expect.
-        JsonNode document = JSON.readTree(StandardCharsets.UTF_8.newDecoder().decode(bytes).toString());
+        JsonNode document =
+                JSON.readTree(StandardCharsets.UTF_8.newDecoder().decode(bytes).toString());
         if (document.isMissingNode()) {
             throw new EOFException("it is empty");
         }
@@ -151,7 +152,7 @@ final class JsonSchema implements ParsedSchema {
     private static String describe(IOException failure) {
         return switch (failure) {
             case CharacterCodingException _ -> "not JSON: it is not in UTF-8";
-case StreamConstraintsException _ ->
+            case StreamConstraintsException _ ->
                     "the JSON exceeds a limit: %d levels, %d tokens, or %d digits of a number"
                             .formatted(DEPTH_MAX, TOKENS_MAX, NUMBER_LENGTH_MAX);
             case JsonProcessingException json when json.getLocation() != null ->

@@ -109,12 +109,12 @@ class JsonSchemaTest extends SchemaFormatContract {
     }
 
     @ParameterizedTest
-@ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-32", "ISO-8859-1"})
-void dataInAnotherEncodingIsAMismatch(String encoding) {
- assertThat(parse("{}").findMismatch(Charset.forName(encoding).encode("\"ä\""))).isPresent();
-}
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-32", "ISO-8859-1"})
+    void dataInAnotherEncodingIsAMismatch(String encoding) {
+        assertThat(parse("{}").findMismatch(Charset.forName(encoding).encode("\"ä\""))).isPresent();
+    }
 
-/// Without the limits, these checks would take years, or fill the heap.
+    /// Without the limits, these checks would take years, or fill the heap.
     @Test
     void hostileInputIsAMismatch() {
         assertThat(mismatch("{'pattern':'^(.*a){30}$'}", "'" + "a".repeat(10_000) + "!'"))
