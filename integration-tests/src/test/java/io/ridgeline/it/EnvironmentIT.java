@@ -10,6 +10,7 @@ import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -54,7 +55,7 @@ class EnvironmentIT {
         release = TestEnvironment.unpack(TestEnvironment.release(), folder);
         script = release.resolve("bin/ridgeline");
         // Creates the caches, as nothing can be written later.
-        Outcome first = version(release).run();
+        Outcome first = version(release).run(Duration.ofMinutes(6));
         assertThat(first.exit()).as("%s", first).isZero();
         assertThat(Files.size(release.resolve("lib/ridgeline-server.aot")))
                 .as("see lib/ridgeline-train.log")

@@ -72,7 +72,7 @@ class OperationsIT {
     private static boolean isUpgraded(int node) {
         return cluster.status(node).getPartitionsList().stream()
                 .mapToInt(PartitionStatus::getLogVersion)
-                .allMatch(version -> version == 4);
+                .allMatch(version -> version == TestEnvironment.NEWEST_LOG_VERSION);
     }
 
     private static Cli cli(int node) {
@@ -416,7 +416,8 @@ class OperationsIT {
             assertThat(status.get("nodes")).hasSize(3).allMatch(node -> node.has("release"));
             assertThat(status.get("partitions"))
                     .hasSize(32)
-                    .allMatch(log -> log.get("logVersion").asInt() == 4);
+                    .allMatch(log ->
+                            log.get("logVersion").asInt() == TestEnvironment.NEWEST_LOG_VERSION);
             Outcome finish = cli(2).run("upgrade", "finish");
             assertThat(finish.exit()).as("%s", finish).isZero();
             assertThat(finish.out()).contains("nothing to do");

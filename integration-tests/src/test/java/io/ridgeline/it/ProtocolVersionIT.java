@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /// version.
 class ProtocolVersionIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int CURRENT = TestEnvironment.NEWEST_LOG_VERSION;
     private static final int LATER_MIN = 7;
     private static final int LATER_MAX = 9;
 
@@ -30,8 +31,8 @@ class ProtocolVersionIT {
                 assertThat(cluster.status(1).getMembersList())
                         .allSatisfy(each -> {
                             assertThat(each.getProtocolMin()).isEqualTo(1);
-                            assertThat(each.getProtocolMax()).isEqualTo(4);
-                            assertThat(each.getProtocol()).isEqualTo(4);
+                            assertThat(each.getProtocolMax()).isEqualTo(CURRENT);
+                            assertThat(each.getProtocol()).isEqualTo(CURRENT);
                         });
                 cluster.terminate(3);
                 try (FutureVersionNode _ =
@@ -55,8 +56,9 @@ class ProtocolVersionIT {
                                                 .equals("alive"));
                         assertThat(cluster.node(number).log())
                                 .contains(
-                                        "node n3 speaks protocol versions 7 to 9, this node 1 to 4:"
-                                                + " they share none",
+                                        "node n3 speaks protocol versions 7 to 9, this node 1 to "
+                                                + CURRENT
+                                                + ": they share none",
                                         "upgrade this node first, to a release that speaks 7",
                                         "docs/operations.md");
                     }
@@ -74,7 +76,7 @@ class ProtocolVersionIT {
                 Awaitility.await("n3")
                         .atMost(PATIENCE)
                         .until(() -> statusOfThirdNode(cluster, 1).getState().equals("alive"));
-                assertThat(statusOfThirdNode(cluster, 1).getProtocol()).isEqualTo(4);
+                assertThat(statusOfThirdNode(cluster, 1).getProtocol()).isEqualTo(CURRENT);
                 write(cluster);
             });
         }
