@@ -27,6 +27,7 @@ import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.api.v1.Tag;
 import io.ridgeline.api.v1.TransferPartitionRequest;
+import io.ridgeline.engine.Protocol;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -59,7 +60,7 @@ class AdminApiTest {
                                 .getPartitionsList()
                                 .stream()
                                 .mapToInt(PartitionStatus::getLogVersion)
-                                .allMatch(version -> version == 4));
+                                .allMatch(version -> version == Protocol.VERSIONS.max()));
     }
 
     @AfterEach
