@@ -174,9 +174,12 @@ final class MemoryLogReader implements LogReader {
         if (direction == Direction.BACKWARD) {
             return byFirst.headMap(number, true).descendingMap().values();
         }
-        return number > last
-                ? List.of()
-                : byFirst.tailMap(byFirst.floorKey(Math.max(0, number)), true).values();
+        if (number > last) {
+            return List.of();
+        }
+        // After a split or merge, a stream begins at the version where its parent left off.
+        Long first = byFirst.floorKey(number);
+        return first == null ? byFirst.values() : byFirst.tailMap(first, true).values();
     }
 
     private static List<Entry> page(

@@ -63,7 +63,11 @@ public interface LogReader {
     /// Reads the transactions with the events of a stream from a version on. They may contain
     /// events of other streams, too.
     ///
-    /// @param version the version to start at, like `sequence` in [#transactions]
+    /// The first version of a stream in this log need not be 0: after a split or merge, a stream
+    /// continues the versions that it had in the parent partition.
+    ///
+    /// @param version the version to start at, like `sequence` in [#transactions]. Below the first
+    ///   version in this log, a forward read starts at the first one, and a backward read is empty
     /// @param lastIndex the last index, inclusive
     /// @param bytesMax as for [#entries]
     List<Entry> stream(
