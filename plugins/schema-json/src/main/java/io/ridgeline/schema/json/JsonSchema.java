@@ -13,7 +13,9 @@ import com.networknt.schema.SchemaException;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.Specification;
 import com.networknt.schema.SpecificationVersion;
+import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.path.PathType;
 import io.ridgeline.spi.schema.InvalidSchemaException;
 import io.ridgeline.spi.schema.ParsedSchema;
@@ -124,7 +126,9 @@ final class JsonSchema implements ParsedSchema {
                         .pathType(PathType.JSON_PATH)
                         .build();
         return SchemaRegistry.withDefaultDialect(
-                draft,
+                Dialect.builder(Specification.getDialect(draft))
+                        .keyword(new UniqueItemsKeyword())
+                        .build(),
                 registry ->
                         registry.schemaRegistryConfig(config)
                                 .schemaLoader(loader ->

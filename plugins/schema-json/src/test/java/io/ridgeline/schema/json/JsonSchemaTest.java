@@ -9,8 +9,10 @@ import io.ridgeline.spi.tck.SchemaFormatContract;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +79,10 @@ class JsonSchemaTest extends SchemaFormatContract {
                     {'$schema':'http://json-schema.org/draft-07/schema#','items':[{'const':1}]} | [1,2] | ``
                     {'$id':'https://example.org/a','$defs':{'n':{'type':'null'}},'$ref':'#/$defs/n'} | null | ``
                     {'anyOf':[{'type':'null'},{'items':{'type':'null'}}]} | [1,1,1,1,1,1,1,1,1,1,1,1] | $: array found, null expected
+                    {'uniqueItems':true} | [1,'1',[1,2],[2,1],{'a':1}] | ``
+                    {'uniqueItems':true} | [{'a':1,'b':2},{'b':2,'a':1}] | $: must have only unique items in the array
+                    {'uniqueItems':true} | {'a':1,'b':1} | ``
+                    {'uniqueItems':false} | [1,1] | ``
                     {'$ref':'#'} | 1 | the check takes too many steps; simplify the schema
                     {} | `` | not JSON: it is empty
                     {} | {'a':1,'a':2} | malformed JSON or a repeated name at line 1, column 11
@@ -131,6 +137,24 @@ class JsonSchemaTest extends SchemaFormatContract {
                                 Collectors.joining(
                                         ",", "{'$ref':'#/$defs/d0','$defs':{", ",'d60':{}}}"));
         assertThat(mismatch(doubling, "1")).contains("too many steps");
+    }
+
+    /// "Aa" and "BB" have the same hash code, and so have all these items. A hash table would
+    /// compare each with all others, which takes minutes.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "'$schema':'http://json-schema.org/draft-07/schema#',",
+                "'$schema':'https://json-schema.org/draft/2020-12/schema',"
+            })
+    void uniqueItemsCopesWithCollidingHashCodes(String draft) {
+        List<String> items = List.of("");
+        for (int i = 0; i < 17; i++) {
+            items = items.stream().flatMap(each -> Stream.of(each + "Aa", each + "BB")).toList();
+        }
+        String schema = "{" + draft + "'uniqueItems':true}";
+        assertThat(mismatch(schema, "['" + String.join("','", items) + "']")).isEmpty();
     }
 
     /// The second schema reads the data of the first, but not the other way round.
