@@ -87,6 +87,12 @@ class AppendApiTest {
     }
 
     @Test
+    void aTimeoutAboveTheMaximumIsAccepted() {
+        store.append(Requests.append(stream).toBuilder().setTimeoutMillis(3_600_000).build());
+        assertThat(read()).hasSize(1);
+    }
+
+    @Test
     void allFieldsOfAnEventAreStored() {
         UUID id = UUID.randomUUID();
         store.append(
@@ -255,13 +261,6 @@ class AppendApiTest {
                             .build();
             invalid(Requests.append(stream).toBuilder().addConditions(later).build(), "conditions");
             assertThat(read()).isEmpty();
-        }
-
-        @Test
-        void exceedsTheMaximumTimeout() {
-            invalid(
-                    Requests.append(stream).toBuilder().setTimeoutMillis(3_600_000).build(),
-                    "timeout_millis");
         }
 
         @Test

@@ -309,7 +309,7 @@ public interface RidgelineConfig {
         @WithDefault("5s")
         Duration writeTimeout();
 
-        /// The maximum timeout that an append can set.
+        /// The maximum timeout of an append. A longer one is shortened to this.
         @WithDefault("1m")
         Duration writeTimeoutMax();
 

@@ -10,7 +10,7 @@ import io.ridgeline.runtime.config.RidgelineConfig;
 /// @param nameBytesMax the length of a stream id, event type or partition key
 /// @param eventTagsMax the number of tags of an event
 /// @param timeoutMillis the timeout if the client sets none
-/// @param timeoutMillisMax the maximum timeout that a client can set
+/// @param timeoutMillisMax longer timeouts are shortened to this
 public record AppendLimits(
         long eventBytesMax,
         long transactionBytesMax,

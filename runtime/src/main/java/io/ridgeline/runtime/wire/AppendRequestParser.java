@@ -235,14 +235,13 @@ public final class AppendRequestParser {
     }
 
     private long timeoutMillis(long given) {
-        if (given < 0 || given > limits.timeoutMillisMax()) {
-            throw invalid(
-                    "timeout_millis",
-                    Long.toUnsignedString(given)
-                            + " is above ridgeline.timings.write-timeout-max, "
-                            + limits.timeoutMillisMax());
+        if (given == 0) {
+            return limits.timeoutMillis();
         }
-        return given == 0 ? limits.timeoutMillis() : given;
+        // A client with more patience repeats the append when this time is up.
+        return Long.compareUnsigned(given, limits.timeoutMillisMax()) > 0
+                ? limits.timeoutMillisMax()
+                : given;
     }
 
     private void requireSize(String field, long bytes) {
