@@ -51,9 +51,14 @@ class UpgradeIT {
 
                 for (int number : cluster.numbers()) {
                     replace(cluster, number, previous, load);
-                    assertThat(client.operations().finishUpgrade())
-                            .as("partitions that refuse to finish the upgrade too early")
-                            .containsOnlyKeys(cluster.partitionsOf(number));
+                    Set<Integer> refusing = client.operations().finishUpgrade().keySet();
+                    // Once all nodes are back, the previous release has nothing to finish.
+                    if (number < cluster.numbers().size()) {
+                        assertThat(refusing)
+                                .as("partitions that refuse to finish the upgrade too early")
+                                .containsExactlyInAnyOrderElementsOf(cluster.partitionsOf(number));
+                    }
+                    assertThat(logVersions(cluster)).containsOnly(before);
                 }
                 assertThat(newestVersion(cluster, 1)).isEqualTo(before);
 
