@@ -1,5 +1,7 @@
 package io.ridgeline.server;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
@@ -159,6 +161,18 @@ class ArchitectureTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage("io.quarkus..", "jakarta..", "org.jboss..");
+
+    @ArchTest
+    static final ArchRule storageIsNeverCalledFromVirtualThreads =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage("io.ridgeline.runtime..", "io.ridgeline.storage..")
+                    .should()
+                    .accessTargetWhere(
+                            target(
+                                    nameMatching(
+                                            "ofVirtual|startVirtualThread|newVirtualThreadPerTaskExecutor")))
+                    .because("in a native executable they can hang on a socket (decision 20)");
 
     @ArchTest
     static final ArchRule thePackagesOfTheRuntimeHaveNoCycles =

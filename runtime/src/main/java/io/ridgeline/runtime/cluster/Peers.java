@@ -86,8 +86,8 @@ public final class Peers {
         otherClusterNodes.retainAll(otherMembers);
     }
 
-    /// Registers an action for each start time that this node hears of. Runs on a virtual thread,
-    /// so it may block.
+    /// Registers an action for each start time that this node hears of. Runs on a thread of its
+    /// own, so it may block.
     public synchronized void onStartHeard(LongConsumer action) {
         onStartHeard = action;
     }
@@ -199,8 +199,15 @@ public final class Peers {
             action = startedAt > own.run().startedAt() ? onStartHeard : null;
         }
         if (action != null) {
-            Thread.startVirtualThread(() -> action.accept(startedAt));
+            announceStart(action, startedAt);
         }
+    }
+
+    private static void announceStart(LongConsumer action, long startedAt) {
+        Thread.ofPlatform()
+                .daemon()
+                .name("ridgeline-peer-start")
+                .start(() -> action.accept(startedAt));
     }
 
     /// Handles the hello of a peer.
@@ -255,7 +262,7 @@ public final class Peers {
             latestStarts.merge(from, hello.run().startedAt(), Math::max);
             compare(from, hello);
         }
-        Thread.startVirtualThread(() -> action.accept(hello.run().startedAt()));
+        announceStart(action, hello.run().startedAt());
         checkRejected();
     }
 

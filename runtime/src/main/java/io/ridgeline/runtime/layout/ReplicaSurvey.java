@@ -73,7 +73,7 @@ public final class ReplicaSurvey {
             }
             answer.complete(reports);
         } else if (!isAnswer && answering.tryAcquire()) {
-            Thread.startVirtualThread(() -> answer(from, id));
+            Thread.ofPlatform().daemon().name("ridgeline-survey").start(() -> answer(from, id));
         }
     }
 

@@ -54,7 +54,7 @@ final class EngineEventLogger {
             }
         }
         if (first) {
-            Thread.ofVirtual().name("event-log").start(this::flushLater);
+            Thread.ofPlatform().daemon().name("event-log").start(this::flushLater);
         }
     }
 
@@ -160,7 +160,7 @@ final class EngineEventLogger {
                     warn(
                             "this process was paused for "
                                     + TimeUnit.NANOSECONDS.toMillis(e.nanos())
-                                    + " ms, by garbage collection or an overloaded machine");
+                                    + " ms, by slow storage, garbage collection or an overloaded machine");
             case EngineEvent.Skipped e -> warn("skipped event " + e.sequence() + " of {}");
             case EngineEvent.RestoreChanged e ->
                     info(

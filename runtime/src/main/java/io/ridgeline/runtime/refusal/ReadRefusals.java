@@ -134,11 +134,12 @@ public final class ReadRefusals {
                 Map.of("partition", child.toString()));
     }
 
-    /// {@return the error for a position in a partition that this node may not have heard of yet}
+    /// {@return the error for a position or page token in a partition that this node may not have
+    /// heard of yet}
     public static Refusal notBegun(PartitionId partition) {
         return Refusal.of(
                 ErrorCode.NOT_READY,
-                "the position names partition %s, which this node does not know; after a split or merge, try again or ask another node, and otherwise check the position"
+                "the request names partition %s, which this node does not know; after a split or merge, try again or ask another node, and otherwise check its position or page token"
                         .formatted(partition),
                 Map.of("partition", partition.toString()));
     }

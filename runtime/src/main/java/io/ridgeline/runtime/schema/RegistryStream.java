@@ -150,7 +150,10 @@ final class RegistryStream {
         if (type == REQUEST) {
             RegistryPage.Request request = RegistryPage.Request.decode(in);
             if (answering.tryAcquire()) {
-                Thread.startVirtualThread(() -> answer(from, id, request));
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("ridgeline-schema-reader")
+                        .start(() -> answer(from, id, request));
             }
         } else if (type == PAGE && answer != null) {
             answer.complete(RegistryPage.decode(in));

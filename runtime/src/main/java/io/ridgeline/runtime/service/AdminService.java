@@ -70,6 +70,7 @@ import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.runtime.verify.ReplicaVerifier;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.topology.Health;
 import io.ridgeline.spi.topology.Member;
 import java.time.Duration;
@@ -93,6 +94,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     private final BackupCalls backups;
     private final BlockingCalls verifications = new BlockingCalls("verifications", 4);
     private final BlockingCalls queries = new BlockingCalls("monitoring queries", 64);
+    private final BlockingCalls layoutCalls = new BlockingCalls("calls about the layout", 64);
     private final BlockingCalls streamListings = new BlockingCalls("searches for streams", 2);
 
     AdminService(Node node, AccessControl access, MonitoringCalls monitoring, AuditLog audit) {
@@ -264,13 +266,33 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void getLayout(GetLayoutRequest request, StreamObserver<Layout> observer) {
-        LayoutCall.start(node, LayoutService::describe, observer);
+        answerAboutLayout(LayoutService::describe, observer);
     }
 
     @Override
     public void changeLayout(
             ChangeLayoutRequest request, StreamObserver<ChangeLayoutResponse> observer) {
-        LayoutCall.start(node, layouts -> layouts.change(request), audit.begin(request, observer));
+        answerAboutLayout(layouts -> layouts.change(request), audit.begin(request, observer));
+    }
+
+    private <R> void answerAboutLayout(
+            Function<LayoutService, R> call, StreamObserver<R> observer) {
+        layoutCalls.answer(
+                observer,
+                () -> {
+                    if (node.isStopping()) {
+                        throw new RefusedException(Refusal.stopping());
+                    }
+                    try {
+                        return call.apply(running().layouts());
+                    } catch (StorageException e) {
+                        throw new RefusedException(
+                                Refusal.of(
+                                        ErrorCode.INDETERMINATE,
+                                        "this node cannot read or save the layout (%s): repeat the command"
+                                                .formatted(e.getMessage())));
+                    }
+                });
     }
 
     @Override

@@ -38,7 +38,7 @@ final class BlockingCalls {
                             .toException());
             return;
         }
-        // Reading a log would occupy the carrier of a virtual thread for the whole time.
+
         Thread.ofPlatform()
                 .daemon()
                 .name("ridgeline-admin")

@@ -42,7 +42,7 @@ final class ReplicaExport {
                         .status()
                         .thenApplyAsync(
                                 all -> read(partition, all.get(partition.id()), fromSequence),
-                                Thread::startVirtualThread)
+                                Thread.ofPlatform().daemon().name("ridgeline-export")::start)
                         .whenComplete((page, failure) -> {
                             if (failure == null) {
                                 observer.onNext(page);

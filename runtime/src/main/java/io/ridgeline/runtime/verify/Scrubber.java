@@ -45,7 +45,10 @@ public final class Scrubber {
     /// @param partitions all partitions, of which any may be local at some time
     public void start(List<ShardLoop> loops, Supplier<Collection<Partition>> partitions) {
         for (ShardLoop loop : loops) {
-            Thread.ofVirtual().name("ridgeline-known-damage").start(() -> repairKnownDamage(loop));
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("ridgeline-known-damage")
+                    .start(() -> repairKnownDamage(loop));
         }
         if (bytesPerSecond > 0) {
             Thread.ofPlatform().daemon().name("ridgeline-scrub").start(() -> scrubAll(partitions));

@@ -134,7 +134,7 @@ final class EventPurger {
     /// Starts the requested work.
     void start() {
         if (isDue && requests.getAndIncrement() == 0) {
-            Thread.ofVirtual().name("ridgeline-purge").start(this::run);
+            Thread.ofPlatform().daemon().name("ridgeline-purge").start(this::run);
         }
         isDue = false;
     }

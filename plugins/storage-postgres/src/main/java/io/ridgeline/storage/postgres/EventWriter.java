@@ -11,6 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 
 /// Writes the events of confirmed entries to the table `event`, in transactions of their own.
 ///
@@ -35,6 +37,12 @@ final class EventWriter {
     private final Database database;
     private final long run;
 
+    /// No virtual threads: in a native executable, they can miss the answer of the database and
+    /// wait for the socket timeout (decision 20). An idle thread ends by itself.
+    private final Executor threads =
+            Executors.newCachedThreadPool(
+                    Thread.ofPlatform().daemon().name("ridgeline-events").factory());
+
     EventWriter(Database database, long run) {
         this.database = database;
         this.run = run;
@@ -46,9 +54,7 @@ final class EventWriter {
     /// @param entries consecutive entries of each partition
     /// @return the last index of each partition, once the events are committed
     CompletableFuture<SortedMap<PartitionId, Long>> start(List<Entry> entries) {
-        return CompletableFuture.supplyAsync(
-                () -> write(entries),
-                task -> Thread.ofVirtual().name("ridgeline-events").start(task));
+        return CompletableFuture.supplyAsync(() -> write(entries), threads);
     }
 
     /// Waits until the events are written.

@@ -41,7 +41,7 @@ final class SpaceReclaimer {
     boolean start() {
         if (isDue && (thread == null || !thread.isAlive())) {
             isDue = false;
-            thread = Thread.ofVirtual().name("ridgeline-reclaim").start(this::run);
+            thread = Thread.ofPlatform().daemon().name("ridgeline-reclaim").start(this::run);
         }
         return isDue;
     }
