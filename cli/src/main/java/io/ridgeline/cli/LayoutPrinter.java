@@ -41,7 +41,7 @@ final class LayoutPrinter {
                                                 : "layout " + plan.layout().version() + ": ")
                         + (parents.isEmpty()
                                 ? ""
-                                : PartitionNumbers.succession(parents, children) + "; ")
+                                : PartitionNumbers.splitOrMerge(parents, children) + "; ")
                         + summary(plan.moves(), plan.copyTime()));
     }
 

@@ -47,7 +47,7 @@ final class PartitionNumbers {
     }
 
     /// {@return a split or merge, such as `partition 1 continues in 4 and 5`}
-    static String succession(List<Integer> parents, List<Integer> children) {
+    static String splitOrMerge(List<Integer> parents, List<Integer> children) {
         return (parents.size() == 1
                         ? "partition %s continues in %s"
                         : "partitions %s continue in %s")

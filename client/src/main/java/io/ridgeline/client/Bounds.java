@@ -5,7 +5,7 @@ import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.client.internal.FeedFactory;
-import io.ridgeline.client.internal.PartitionEnds;
+import io.ridgeline.client.internal.ReportedEnds;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +35,7 @@ final class Bounds {
 
     Position end(Source source) {
         return source instanceof Source.Everything
-                ? endOfAll(new PartitionEnds())
+                ? endOfAll(new ReportedEnds())
                 : position(of(source).getEnd());
     }
 
@@ -52,7 +52,7 @@ final class Bounds {
     /// Also asks the children that the routing does not name yet.
     ///
     /// @param ends receives the ends of partitions
-    private Position endOfAll(PartitionEnds ends) {
+    private Position endOfAll(ReportedEnds ends) {
         SortedMap<Integer, Position.Place> places = new TreeMap<>();
         Set<Integer> left = client.partitions();
         while (!left.isEmpty()) {
@@ -76,7 +76,7 @@ final class Bounds {
             Position end = end(source);
             return beforeFirst(source, time, end).orElse(end);
         }
-        PartitionEnds ends = new PartitionEnds();
+        ReportedEnds ends = new ReportedEnds();
         Position end = endOfAll(ends);
         Lineage children = ends.begun();
         SortedMap<Integer, Position.Place> places = new TreeMap<>(end.partitions());

@@ -26,7 +26,7 @@ public final class Restorer {
     private final BackupFolder folder;
     private final RestorePlan plan;
     private final Lineage lineage;
-    private final Successions successions;
+    private final LineageReplay replay;
 
     /// The next sequence of each partition whose restore has begun.
     private final Map<Integer, Long> next = new ConcurrentHashMap<>();
@@ -38,7 +38,7 @@ public final class Restorer {
         this.folder = folder;
         this.plan = plan;
         this.lineage = plan.lineage();
-        this.successions = new Successions(client.operations(), lineage);
+        this.replay = new LineageReplay(client.operations(), lineage);
     }
 
     /// Checks the cluster and all files that are still needed. Changes nothing.
@@ -51,7 +51,7 @@ public final class Restorer {
                     "the backup has %d founding partitions, and the cluster %d; create a new cluster with ridgeline.partitions=%d"
                             .formatted(founding, found.founding().size(), founding));
         }
-        successions.check();
+        replay.check();
         Map<Integer, Long> resumed =
                 PartitionTasks.map(
                         found.partitions(),
@@ -74,11 +74,11 @@ public final class Restorer {
     public void restore(LongConsumer progress) {
         check();
         begin(lineage.founding());
-        for (Successions.Succession each : successions.all()) {
+        for (LineageReplay.SplitOrMerge each : replay.all()) {
             if (each.parents().stream().anyMatch(this::lacksEvents)) {
                 copyEvents(progress);
             }
-            successions.repeat(each);
+            replay.repeat(each);
             begin(each.children());
             each.parents().forEach(parent -> copy(parent, plan.lastSequence(parent), progress));
         }

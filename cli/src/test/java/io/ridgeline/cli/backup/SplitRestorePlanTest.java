@@ -78,7 +78,7 @@ class SplitRestorePlanTest {
     void theSuggestedBucketsAllowAllMerges() {
         Map<Integer, List<Integer>> parents =
                 Map.of(20, List.of(1), 22, List.of(20, 9), 23, List.of(14, 2));
-        assertThat(Successions.bucketsMax(new Lineage(new TreeMap<>(parents)))).isEqualTo(4);
+        assertThat(LineageReplay.bucketsMax(new Lineage(new TreeMap<>(parents)))).isEqualTo(4);
     }
 
     private static void assertEnds(RestorePlan plan, String ends) {

@@ -48,7 +48,7 @@ public final class Cursor {
     /// If several calls share the partitions: those that begin at their end. Else null.
     private @Nullable Set<Integer> expected;
 
-    private final PartitionEnds ends = new PartitionEnds();
+    private final ReportedEnds ends = new ReportedEnds();
 
     /// The last event that was seen of a partition.
     private static final class Tail {
@@ -113,7 +113,7 @@ public final class Cursor {
     }
 
     /// {@return the partitions that the reader has read to their end}
-    public PartitionEnds ends() {
+    public ReportedEnds ends() {
         return ends;
     }
 

@@ -80,7 +80,7 @@ public final class Restore {
         } else if (origin != null
                 || log.nextSequence() > 0
                 || log.history() != 0
-                || latest.succession() != null) {
+                || latest.endEntry() != null) {
             refuse(
                     command,
                     "has been used; restore into a new cluster, and keep clients away from it");
@@ -136,7 +136,7 @@ public final class Restore {
     private String obstacle(Transaction transaction, Origin origin) {
         if (transaction.firstSequence() != log.nextSequence()) {
             return "the next sequence is %d; repeat the restore".formatted(log.nextSequence());
-        } else if (log.succession() != null && !transaction.isTrim()) {
+        } else if (log.endEntry() != null && !transaction.isTrim()) {
             return "it was split or merged too early; restore into a new cluster";
         } else if (transaction.lastSequence() > origin.lastSequence()) {
             return "the restore ends at sequence " + origin.lastSequence();

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Only in a restored partition: 16 bytes of restore id, a zigzag sequence, varint number of
 /// ancestors, each 16 bytes of cluster id, a varint history and a zigzag sequence; a flag.
 ///
-/// From log version 5 on, a flag and, if it is set, a [Succession] follow the number of parents.
+/// From log version 5 on, a flag and, if it is set, a [EndEntry] follow the number of parents.
 ///
 /// The log version is there twice, because the first release refuses other numbers than 1 in the
 /// first place only. If it read a newer configuration, its next one would lack what it does not
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// @param skipped all skipped events, so that the last configuration is complete (S1)
 /// @param forks all last-resort recoveries, oldest first
 /// @param origin null unless the partition was restored from a backup
-/// @param succession null unless the partition has ended
+/// @param endEntry null unless the partition has ended
 public record Configuration(
         List<Member> members,
         Quorum quorum,
@@ -50,7 +50,7 @@ public record Configuration(
         List<Suspension> suspensions,
         List<Fork> forks,
         @Nullable Origin origin,
-        @Nullable Succession succession) {
+        @Nullable EndEntry endEntry) {
     private static final int SKIPPED_BYTES_MIN = 21;
     private static final int SUSPENSION_BYTES_MIN = 19;
     private static final int FORK_BYTES_MIN = 12;
@@ -130,7 +130,7 @@ public record Configuration(
         List<Suspension> more = new ArrayList<>(revoked.suspensions);
         more.add(suspension);
         return new Configuration(
-                revoked.members, quorum, logVersion, skipped, more, forks, origin, succession);
+                revoked.members, quorum, logVersion, skipped, more, forks, origin, endEntry);
     }
 
     /// {@return the same configuration without the suspension of a node}
@@ -138,7 +138,7 @@ public record Configuration(
         List<Suspension> others =
                 suspensions.stream().filter(each -> !each.node().equals(node)).toList();
         return new Configuration(
-                members, quorum, logVersion, skipped, others, forks, origin, succession);
+                members, quorum, logVersion, skipped, others, forks, origin, endEntry);
     }
 
     /// {@return the first configuration of a new history, which has a single member}
@@ -153,13 +153,13 @@ public record Configuration(
                 List.of(),
                 more,
                 origin,
-                succession);
+                endEntry);
     }
 
     /// {@return the same configuration with other members}
     public Configuration withMembers(List<Member> others, Quorum otherQuorum) {
         return new Configuration(
-                others, otherQuorum, logVersion, skipped, suspensions, forks, origin, succession);
+                others, otherQuorum, logVersion, skipped, suspensions, forks, origin, endEntry);
     }
 
     /// {@return the same members with another quorum}
@@ -170,13 +170,13 @@ public record Configuration(
     /// {@return the same members with another log version}
     public Configuration withLogVersion(int other) {
         return new Configuration(
-                members, quorum, other, skipped, suspensions, forks, origin, succession);
+                members, quorum, other, skipped, suspensions, forks, origin, endEntry);
     }
 
     /// {@return the same members with the origin and the skipped events of a backup}
     public Configuration restoring(Origin other, SkippedEvents otherSkipped) {
         return new Configuration(
-                members, quorum, logVersion, otherSkipped, suspensions, forks, other, succession);
+                members, quorum, logVersion, otherSkipped, suspensions, forks, other, endEntry);
     }
 
     /// {@return the same members with another skipped event}
@@ -189,11 +189,11 @@ public record Configuration(
                 suspensions,
                 forks,
                 origin,
-                succession);
+                endEntry);
     }
 
     /// {@return the same configuration as an end entry}
-    public Configuration ending(Succession by) {
+    public Configuration withEndEntry(EndEntry by) {
         return new Configuration(
                 members, quorum, logVersion, skipped, suspensions, forks, origin, by);
     }
@@ -213,9 +213,9 @@ public record Configuration(
         out.varint(0);
         out.varint(0);
         if (logVersion >= Protocol.SPLITS) {
-            out.u8(succession == null ? 0 : 1);
-            if (succession != null) {
-                succession.encode(out);
+            out.u8(endEntry == null ? 0 : 1);
+            if (endEntry != null) {
+                endEntry.encode(out);
             }
         }
         if (logVersion >= Protocol.SKIPPED_EVENTS) {
@@ -278,8 +278,7 @@ public record Configuration(
         }
         in.small();
         in.small();
-        Succession succession =
-                logVersion >= Protocol.SPLITS && in.flag() ? Succession.decode(in) : null;
+        EndEntry endEntry = logVersion >= Protocol.SPLITS && in.flag() ? EndEntry.decode(in) : null;
         return new Configuration(
                 members,
                 quorum,
@@ -288,7 +287,7 @@ public record Configuration(
                 suspensions(in),
                 forks(in),
                 origin(in),
-                succession);
+                endEntry);
     }
 
     private static SkippedEvents skipped(ByteReader in) {

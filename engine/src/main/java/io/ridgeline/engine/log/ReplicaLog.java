@@ -262,7 +262,7 @@ public final class ReplicaLog {
         if (!entry.hasEvents()) {
             return;
         }
-        if (succession() != null && entry.kind() != EntryKind.TRIM) {
+        if (endEntry() != null && entry.kind() != EntryKind.TRIM) {
             throw violation("entry " + entry + " follows the end of the partition");
         }
         try {
@@ -350,15 +350,15 @@ public final class ReplicaLog {
     }
 
     /// {@return the content of the end entry, confirmed or not; null if the log has none}
-    public @Nullable Succession succession() {
-        return memberships.isEmpty() ? null : memberships.latest().succession();
+    public @Nullable EndEntry endEntry() {
+        return memberships.isEmpty() ? null : memberships.latest().endEntry();
     }
 
     /// {@return the end of the partition; null unless it is at or below the watermark}
     public @Nullable PartitionEnd confirmedEnd() {
-        Succession succession = succession();
-        return succession != null && succession.end().position().index() <= watermark.index()
-                ? succession.end()
+        EndEntry endEntry = endEntry();
+        return endEntry != null && endEntry.end().position().index() <= watermark.index()
+                ? endEntry.end()
                 : null;
     }
 
@@ -379,9 +379,9 @@ public final class ReplicaLog {
     ///
     /// @param parents the confirmed end entries of all parents, in the order of the lineage
     /// @return whether it was written
-    public boolean bootstrap(List<Succession> parents) {
+    public boolean bootstrap(List<EndEntry> parents) {
         Configuration first = parents.getFirst().children().get(partition);
-        int history = parents.stream().mapToInt(Succession::history).max().orElseThrow();
+        int history = parents.stream().mapToInt(EndEntry::history).max().orElseThrow();
         if (first == null || !first.names(self, storageId) || history < history()) {
             return false;
         }

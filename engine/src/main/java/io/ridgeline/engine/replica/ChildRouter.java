@@ -34,8 +34,8 @@ import java.util.function.LongSupplier;
 public final class ChildRouter {
     private record Held(ExecuteTransaction request, long untilNanos) {}
 
-    private final Family family;
-    private final Family.Host host;
+    private final Resharding resharding;
+    private final Resharding.Host host;
     private final ShardSettings settings;
     private final LongSupplier clock;
 
@@ -48,8 +48,11 @@ public final class ChildRouter {
 
     /// @param clock the time of the shard's current input
     public ChildRouter(
-            Family family, Family.Host host, ShardSettings settings, LongSupplier clock) {
-        this.family = family;
+            Resharding resharding,
+            Resharding.Host host,
+            ShardSettings settings,
+            LongSupplier clock) {
+        this.resharding = resharding;
         this.host = host;
         this.settings = settings;
         this.clock = clock;
@@ -98,11 +101,12 @@ public final class ChildRouter {
 
     private PartitionId ownerOf(ExecuteTransaction request) {
         PartitionId owner = request.partition();
-        while (!family.lineage().childrenOf(owner).isEmpty()) {
+        while (!resharding.lineage().childrenOf(owner).isEmpty()) {
             PartitionId child =
-                    family.lineage()
+                    resharding
+                            .lineage()
                             .childOf(owner, Slots.slotOf(request.transaction().partitionKey()));
-            if (child == null || !family.hasBegun(child)) {
+            if (child == null || !resharding.hasBegun(child)) {
                 break;
             }
             owner = child;
@@ -115,12 +119,12 @@ public final class ChildRouter {
         if (replica.isStopped() || replica.host.isShuttingDown()) {
             return false;
         }
-        if (log.succession() != null) {
+        if (log.endEntry() != null) {
             return replica.isCoordinating();
         }
         return log.lastIndex() <= 1
                 && replica.coordinator() == null
-                && !family.lineage().parentsOf(replica.partition()).isEmpty();
+                && !resharding.lineage().parentsOf(replica.partition()).isEmpty();
     }
 
     /// Routes the waiting writes again if their partition has changed, parents before children.
@@ -132,7 +136,8 @@ public final class ChildRouter {
             PartitionReplica replica = host.replicaOf(partition);
             if (replica == null
                     || !mustWait(replica)
-                    || family.lineage().childrenOf(partition).stream().anyMatch(family::hasBegun)) {
+                    || resharding.lineage().childrenOf(partition).stream()
+                            .anyMatch(resharding::hasBegun)) {
                 Objects.requireNonNull(held.remove(partition))
                         .forEach(write -> route(write.request, write.untilNanos));
             }

@@ -15,7 +15,7 @@ import io.ridgeline.engine.Role;
 import io.ridgeline.engine.TransactionStep;
 import io.ridgeline.engine.coordinator.ConfigurationChanges;
 import io.ridgeline.engine.coordinator.DeferredReplies;
-import io.ridgeline.engine.coordinator.Ending;
+import io.ridgeline.engine.coordinator.EndEntryProposer;
 import io.ridgeline.engine.coordinator.Failback;
 import io.ridgeline.engine.coordinator.KeyLocks;
 import io.ridgeline.engine.coordinator.LogVersionUpgrade;
@@ -81,7 +81,7 @@ final class Coordinator extends RoleState {
     private final Restore restore;
     private final Transfer transfer;
     private final Failback failback;
-    final Ending ending;
+    final EndEntryProposer endProposer;
 
     /// The index of the first entry of this epoch.
     private long epochStart;
@@ -142,7 +142,8 @@ final class Coordinator extends RoleState {
                         replica.quorumContact,
                         configurationChanges,
                         adaptation);
-        this.ending = new Ending(log, host, replica.detector, configurationChanges, locks);
+        this.endProposer =
+                new EndEntryProposer(log, host, replica.detector, configurationChanges, locks);
         this.suspensions = new Suspensions(log, host, replication, configurationChanges, failback);
     }
 
@@ -223,7 +224,7 @@ final class Coordinator extends RoleState {
 
     /// {@return whether a split or merge is in the way of a write, so that it was refused}
     private boolean refuseByLineage(ExecuteTransaction request) {
-        if (log.succession() != null
+        if (log.endEntry() != null
                 && !AncestorTrim.isFor(host.partition(), request.transaction())) {
             // This node has not got the layout with the children yet (E4).
             request.answer(
@@ -234,7 +235,7 @@ final class Coordinator extends RoleState {
             request.answer(
                     new AppendResult.Stopped(
                             host.partition(), "an ancestor is being copied or repaired"));
-        } else if (ending.isDraining() && takesFirstLock(request.step())) {
+        } else if (endProposer.isDraining() && takesFirstLock(request.step())) {
             request.answer(
                     new AppendResult.Locked(
                             host.partition(), request.transaction().partitionKey()));
@@ -255,7 +256,7 @@ final class Coordinator extends RoleState {
                         .noneMatch(lock -> lock.attempt().equals(step.attempt()));
     }
 
-    /// {@return whether nothing but [Ending] itself keeps the partition from ending}
+    /// {@return whether nothing but [EndEntryProposer] itself keeps the partition from ending}
     boolean mayEnd() {
         return available && !transfer.isActive() && !host.isShuttingDown() && loadLocks();
     }

@@ -81,7 +81,7 @@ final class Recovery {
                     .formatted(stopped.stopReason());
         } else if (log.memberships().isEmpty() || !log.isReadable()) {
             return "this replica is empty or damaged, or lacks an ancestor; choose another one";
-        } else if (log.succession() == null
+        } else if (log.endEntry() == null
                 && host.lineage().childrenOf(host.partition()).stream().anyMatch(host::hasBegun)) {
             return "the partition has ended, and this replica lacks its end; choose another one, or restore a backup";
         } else if (replica.leadership.isLed()) {

@@ -29,9 +29,9 @@ import io.ridgeline.engine.peer.PeerListener;
 import io.ridgeline.engine.peer.PeerSet;
 import io.ridgeline.engine.replica.ChildRouter;
 import io.ridgeline.engine.replica.CopyThrottle;
-import io.ridgeline.engine.replica.Family;
 import io.ridgeline.engine.replica.PartitionReplica;
 import io.ridgeline.engine.replica.ReplicaHost;
+import io.ridgeline.engine.replica.Resharding;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -93,7 +93,7 @@ public final class Shard {
 
     private final PeerSet peers;
     private final Forwarding forwarding;
-    private final Family family;
+    private final Resharding resharding;
     private final ChildRouter childRouter;
     private final ByteBudget recentBytes;
     private final ByteBudget bufferedBytes;
@@ -157,9 +157,9 @@ public final class Shard {
                         random.nextLong() >>> 2,
                         () -> now,
                         new LocalExecutor());
-        Family.Host familyHost = new FamilyHost();
-        this.family = new Family(familyHost, ports);
-        this.childRouter = new ChildRouter(family, familyHost, settings, () -> now);
+        Resharding.Host reshardingHost = new ReshardingHost();
+        this.resharding = new Resharding(reshardingHost, ports);
+        this.childRouter = new ChildRouter(resharding, reshardingHost, settings, () -> now);
         List.copyOf(bucket.partitions()).forEach(this::open);
     }
 
@@ -172,7 +172,7 @@ public final class Shard {
         HostedReplica hosted = new HostedReplica(partition, placement, bucket.open(partition));
         replicas.put(partition, hosted);
         opened.add(hosted.replica);
-        family.link();
+        resharding.link();
         if (nodes != null && layoutVersion > 0) {
             hosted.call(replica -> replica.onPlaced(nodes));
         }
@@ -214,7 +214,7 @@ public final class Shard {
         peers.start(nodes);
         isStarted = true;
         forEachReplica(PartitionReplica::start);
-        family.link();
+        resharding.link();
         updateLogs();
     }
 
@@ -237,7 +237,7 @@ public final class Shard {
         }
         placements = new TreeMap<>(nodes);
         layoutVersion = version;
-        family.onLayout(lineage);
+        resharding.onLayout(lineage);
         placements.forEach((partition, placed) -> {
             @Nullable HostedReplica hosted = replicas.get(partition);
             if (hosted != null) {
@@ -295,7 +295,7 @@ public final class Shard {
         switch (message) {
             case PartitionMessage between -> {
                 if (between instanceof PollAnswer answer) {
-                    family.onPollAnswer(sender.node(), answer);
+                    resharding.onPollAnswer(sender.node(), answer);
                 }
                 PartitionId partition = between.header().partition();
                 HostedReplica hosted = replicas.get(partition);
@@ -353,7 +353,7 @@ public final class Shard {
         }
     }
 
-    private final class FamilyHost implements Family.Host {
+    private final class ReshardingHost implements Resharding.Host {
         @Override
         public @Nullable PartitionReplica replicaOf(PartitionId partition) {
             return find(partition);
@@ -392,7 +392,7 @@ public final class Shard {
 
         @Override
         public void onDigest(Incarnation sender, DigestEntry entry, boolean knowsUs) {
-            family.onDigest(entry);
+            resharding.onDigest(entry);
             HostedReplica hosted = replicas.get(entry.partition());
             if (hosted == null) {
                 forwarding.onDigest(sender.node(), entry);
@@ -422,7 +422,7 @@ public final class Shard {
     /// Appends events, or forwards the request to the coordinator.
     public void onExecute(ExecuteTransaction request, long nowNanos) {
         now = nowNanos;
-        if (family.lineage().contains(request.partition())) {
+        if (resharding.lineage().contains(request.partition())) {
             childRouter.execute(request);
         } else {
             executeInPartition(request);
@@ -538,7 +538,7 @@ public final class Shard {
         if (hasPendingLogs) {
             updateLogs();
         }
-        family.endTurn();
+        resharding.endTurn();
         childRouter.endTurn();
         servePages();
         List<HostedReplica> turn = touched;
@@ -560,7 +560,7 @@ public final class Shard {
         hosted.isRemoved = true;
         replicas.remove(hosted.partition);
         opened.remove(hosted.replica);
-        family.link();
+        resharding.link();
         pageRequests.removeIf(page -> page.replica() == hosted);
         if (lastUsed == hosted) {
             lastUsed = null;
@@ -779,7 +779,7 @@ public final class Shard {
 
         @Override
         public Lineage lineage() {
-            return family.lineage();
+            return resharding.lineage();
         }
 
         @Override
@@ -789,7 +789,7 @@ public final class Shard {
 
         @Override
         public boolean hasBegun(PartitionId child) {
-            return family.hasBegun(child);
+            return resharding.hasBegun(child);
         }
 
         @Override
@@ -805,7 +805,7 @@ public final class Shard {
         @Override
         public void publish() {
             isPublishDue = true;
-            family.onChanged(partition);
+            resharding.onChanged(partition);
             touch();
         }
 

@@ -4,7 +4,7 @@ import io.grpc.ServerCall;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.engine.PartitionEnd;
-import io.ridgeline.engine.query.ReadOrder;
+import io.ridgeline.engine.query.ParentsFirstOrder;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -45,7 +45,7 @@ final class ReadCall<Q> extends StreamingCall<Q> {
     private final Deque<ReadPlan.Part> active = new ArrayDeque<>();
 
     /// Null until the read indexes are known.
-    private @Nullable ReadOrder order;
+    private @Nullable ParentsFirstOrder order;
 
     /// The last cursor that was used.
     private @Nullable PartitionCursor cursor;
@@ -117,7 +117,9 @@ final class ReadCall<Q> extends StreamingCall<Q> {
             if (planAgainAfterEnd(reading)) {
                 return Step.MORE;
             }
-            order = new ReadOrder(reading.partitions().stream().map(Partition::id).toList(), false);
+            order =
+                    new ParentsFirstOrder(
+                            reading.partitions().stream().map(Partition::id).toList(), false);
             activateReady(reading, order);
         }
         while (!active.isEmpty() && left > 0) {
@@ -165,7 +167,7 @@ final class ReadCall<Q> extends StreamingCall<Q> {
         return false;
     }
 
-    private void activateReady(ReadPlan reading, ReadOrder order) {
+    private void activateReady(ReadPlan reading, ParentsFirstOrder order) {
         Set<PartitionId> ready = Set.copyOf(order.takeReady(reads.lineage(), _ -> true));
         reading.parts().stream()
                 .filter(part -> ready.contains(part.partition().id()))
@@ -199,7 +201,7 @@ final class ReadCall<Q> extends StreamingCall<Q> {
         return any;
     }
 
-    private void onFinished(ReadPlan reading, ReadOrder order, Partition partition) {
+    private void onFinished(ReadPlan reading, ParentsFirstOrder order, Partition partition) {
         PartitionEnd end = readIndexes.of(partition).end();
         if (end != null
                 && (reading.scope() == ReadPlan.Scope.SOME

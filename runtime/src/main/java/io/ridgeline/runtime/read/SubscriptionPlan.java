@@ -3,7 +3,7 @@ package io.ridgeline.runtime.read;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.SubscribeFrame.PartitionEnded;
 import io.ridgeline.engine.PartitionEnd;
-import io.ridgeline.engine.query.ReadOrder;
+import io.ridgeline.engine.query.ParentsFirstOrder;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.wire.Uuids;
@@ -24,7 +24,7 @@ final class SubscriptionPlan {
     private final PartitionTable table;
     private final UnaryOperator<Partition> requireReadable;
     private final ReadPlan.Scope scope;
-    private final ReadOrder order;
+    private final ParentsFirstOrder order;
     private final List<SubscribedPartition> partitions;
 
     /// The partitions that are being read.
@@ -46,7 +46,7 @@ final class SubscriptionPlan {
         this.scope = scope;
         this.partitions = new CopyOnWriteArrayList<>(first);
         this.order =
-                new ReadOrder(
+                new ParentsFirstOrder(
                         first.stream().map(each -> each.partition().id()).toList(),
                         scope == ReadPlan.Scope.ALL);
     }

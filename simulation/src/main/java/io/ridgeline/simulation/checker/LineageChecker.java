@@ -191,7 +191,7 @@ public final class LineageChecker {
     void onChosen(Entry entry) {
         PartitionId partition = entry.partition();
         if (entry.kind() == EntryKind.CONFIGURATION
-                && Configuration.decode(entry.payload()).succession() != null) {
+                && Configuration.decode(entry.payload()).endEntry() != null) {
             ended.add(partition);
         } else if (entry.hasEvents() && covers(entry.transaction().partitionKey())) {
             String key = entry.transaction().partitionKey();

@@ -2,7 +2,7 @@ package io.ridgeline.simulation.client;
 
 import io.ridgeline.engine.PartitionEnd;
 import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.query.ReadOrder;
+import io.ridgeline.engine.query.ParentsFirstOrder;
 import io.ridgeline.simulation.checker.LineageChecker;
 import io.ridgeline.simulation.cluster.SimCluster;
 import io.ridgeline.simulation.cluster.SimNode;
@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Follows all partitions on changing nodes, in the [ReadOrder] of the runtime. It must see the
-/// events of each key once and in order. Now and then it starts again, and then meets parents and
-/// children at the same time.
+/// Follows all partitions on changing nodes, in the [ParentsFirstOrder] of the runtime. It must see
+/// the events of each key once and in order. Now and then it starts again, and then meets parents
+/// and children at the same time.
 final class LineageSubscriber {
     private static final long POLL_NANOS = 50_000_000;
     private static final int PAGE_BYTES = 1_000;
@@ -32,7 +32,7 @@ final class LineageSubscriber {
     private final SortedMap<PartitionId, Long> next = new TreeMap<>();
 
     private final Map<String, Long> versions = new TreeMap<>();
-    private ReadOrder order;
+    private ParentsFirstOrder order;
     private int partitionsAtStart;
 
     LineageSubscriber(SimCluster cluster) {
@@ -43,12 +43,12 @@ final class LineageSubscriber {
         cluster.queue().after(POLL_NANOS, this::poll);
     }
 
-    private ReadOrder startAgain() {
+    private ParentsFirstOrder startAgain() {
         next.clear();
         versions.clear();
         List<PartitionId> begun = begun();
         partitionsAtStart = begun.size();
-        return new ReadOrder(begun, true);
+        return new ParentsFirstOrder(begun, true);
     }
 
     private List<PartitionId> begun() {

@@ -155,7 +155,7 @@ final class BucketLoader {
     /// Makes this process the only one that can write to the bucket.
     private Claim claim(Connection connection) throws SQLException {
         OwnerLock.requireRun(connection, run);
-        String lineage = Lineage.read(connection);
+        String lineage = DatabaseTimeline.read(connection);
         try (PreparedStatement statement =
                 connection.prepareStatement(
                         """

@@ -76,7 +76,7 @@ final class PostgresBucket implements LogBucket {
     /// The events that are being written.
     private @Nullable CompletableFuture<SortedMap<PartitionId, Long>> eventWrite;
 
-    /// See [Lineage].
+    /// See [DatabaseTimeline].
     private String lineage = "";
 
     private @Nullable String failure;
@@ -352,7 +352,7 @@ final class PostgresBucket implements LogBucket {
 
     private boolean isWritten(Connection connection) throws SQLException {
         // The database may have failed over meanwhile.
-        lineage = Lineage.read(connection);
+        lineage = DatabaseTimeline.read(connection);
         return storedSyncs(connection) > syncs;
     }
 

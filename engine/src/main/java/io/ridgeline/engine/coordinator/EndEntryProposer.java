@@ -9,9 +9,9 @@ import io.ridgeline.engine.SkippedEvents;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Configuration;
+import io.ridgeline.engine.log.EndEntry;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
-import io.ridgeline.engine.log.Succession;
 import io.ridgeline.engine.message.Header;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.message.Takeover.PollRequest;
@@ -34,7 +34,7 @@ import java.util.function.BiConsumer;
 ///
 /// If that takes too long, it begins again after a pause. The two parents of a merge end together,
 /// so one node must coordinate both.
-public final class Ending {
+public final class EndEntryProposer {
     private static final int PAUSE_DOUBLINGS_MAX = 4;
 
     /// The progress of a parent.
@@ -65,7 +65,7 @@ public final class Ending {
     private int failures;
 
     /// Serves one epoch.
-    public Ending(
+    public EndEntryProposer(
             ReplicaLog log,
             ReplicaContext context,
             FailureDetector detector,
@@ -140,7 +140,7 @@ public final class Ending {
         if (partner == Stage.ENDED) {
             // There is no way back, and the keys of the partner are waiting.
             pausedUntil = context.now();
-        } else if (context.now() >= drainUntil && log.succession() == null) {
+        } else if (context.now() >= drainUntil && log.endEntry() == null) {
             isDraining = false;
             stage = Stage.WAITING;
             pausedUntil =
@@ -216,7 +216,7 @@ public final class Ending {
                         log.nextSequence() - 1,
                         List.copyOf(children.keySet()));
         changes.propose(
-                log.memberships().latest().ending(new Succession(end, log.history(), first)),
+                log.memberships().latest().withEndEntry(new EndEntry(end, log.history(), first)),
                 null,
                 new EngineEvent.Ended(context.partition(), end.children()));
     }

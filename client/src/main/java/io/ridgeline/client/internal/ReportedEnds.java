@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /// The ends of partitions that servers have reported to one reader. They name children that the
 /// [ClusterMap] may not know yet. For one thread.
-public final class PartitionEnds {
+public final class ReportedEnds {
     private final SortedMap<Integer, List<Integer>> children = new TreeMap<>();
 
     /// Notes an end, which may have been reported before.

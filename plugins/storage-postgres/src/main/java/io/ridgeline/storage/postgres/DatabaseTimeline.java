@@ -10,8 +10,8 @@ import java.sql.Statement;
 ///
 /// After such a change, committed transactions may be missing, and nothing in the database tells
 /// which ones. A running process knows how far it was. A new one must assume the worst.
-final class Lineage {
-    private Lineage() {}
+final class DatabaseTimeline {
+    private DatabaseTimeline() {}
 
     static String read(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();

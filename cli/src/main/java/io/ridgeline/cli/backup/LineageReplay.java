@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /// Repeats the splits and merges of a backup in a new cluster, with their original numbers.
-final class Successions {
+final class LineageReplay {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /// The time that a split or merge may take once no replica moves.
@@ -21,7 +21,7 @@ final class Successions {
     private final Lineage lineage;
 
     /// A split or a merge.
-    record Succession(List<Integer> parents, List<Integer> children) {
+    record SplitOrMerge(List<Integer> parents, List<Integer> children) {
         LayoutChange change() {
             return (parents.size() == 1
                             ? LayoutChange.split(parents.getFirst())
@@ -30,17 +30,17 @@ final class Successions {
         }
     }
 
-    Successions(Operations cluster, Lineage lineage) {
+    LineageReplay(Operations cluster, Lineage lineage) {
         this.cluster = cluster;
         this.lineage = lineage;
     }
 
     /// {@return all of them, in the order of their children, which is the only possible one}
-    List<Succession> all() {
+    List<SplitOrMerge> all() {
         return lineage.parents().values().stream()
                 .filter(parents -> !parents.isEmpty())
                 .distinct()
-                .map(parents -> new Succession(parents, lineage.childrenOf(parents.getFirst())))
+                .map(parents -> new SplitOrMerge(parents, lineage.childrenOf(parents.getFirst())))
                 .toList();
     }
 
@@ -55,7 +55,7 @@ final class Successions {
                                 .formatted(each.partition()));
             }
         }
-        for (Succession each : all()) {
+        for (SplitOrMerge each : all()) {
             int first = founder(each.parents().getFirst());
             int second = founder(each.parents().getLast());
             if (bucket(layout, first) != bucket(layout, second)) {
@@ -99,11 +99,11 @@ final class Successions {
     }
 
     /// Makes a split or merge, unless it was made before, and waits until its children have begun.
-    void repeat(Succession succession) {
-        cluster.changeLayout(succession.change());
+    void repeat(SplitOrMerge step) {
+        cluster.changeLayout(step.change());
         long sinceNanos = System.nanoTime();
         for (LayoutStatus layout = cluster.layout();
-                !hasBegun(succession, layout);
+                !hasBegun(step, layout);
                 layout = cluster.layout()) {
             if (!layout.remainingMoves().isEmpty()) {
                 sinceNanos = System.nanoTime();
@@ -111,14 +111,14 @@ final class Successions {
                 throw new BackupException(
                         Code.BACKUP_MISMATCH,
                         "the partitions %s do not end; see 'ridgeline layout', start all nodes, and repeat the restore"
-                                .formatted(succession.parents()));
+                                .formatted(step.parents()));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 
-    private static boolean hasBegun(Succession succession, LayoutStatus layout) {
-        return succession.children().stream()
+    private static boolean hasBegun(SplitOrMerge step, LayoutStatus layout) {
+        return step.children().stream()
                 .allMatch(child ->
                         layout.partition(child)
                                 .filter(each -> !each.planned() && !each.coordinator().isEmpty())

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 
 /// Decides when a reader of several partitions may begin each of them: a child only after all its
 /// ancestors, so that every key keeps its order (E11). Not thread-safe.
-public final class ReadOrder {
+public final class ParentsFirstOrder {
     private final Set<PartitionId> selected;
     private final boolean followsChildren;
     private final NavigableSet<PartitionId> waiting;
@@ -25,7 +25,7 @@ public final class ReadOrder {
 
     /// @param selected the partitions to read
     /// @param followsChildren whether the children of a partition are read after its end, too
-    public ReadOrder(Collection<PartitionId> selected, boolean followsChildren) {
+    public ParentsFirstOrder(Collection<PartitionId> selected, boolean followsChildren) {
         this.selected = Set.copyOf(selected);
         this.followsChildren = followsChildren;
         this.waiting = new TreeSet<>(selected);

@@ -4,11 +4,11 @@ import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.ExecuteTransaction;
 import io.ridgeline.engine.Lineage;
 import io.ridgeline.engine.Ports;
-import io.ridgeline.engine.coordinator.Ending;
+import io.ridgeline.engine.coordinator.EndEntryProposer;
+import io.ridgeline.engine.log.EndEntry;
 import io.ridgeline.engine.log.EpochStart.Reason;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
-import io.ridgeline.engine.log.Succession;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.Phase;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Connects the parents and children among the replicas of a shard: lets parents end, bootstraps
 /// children, and knows which children have begun.
-public final class Family {
+public final class Resharding {
     /// The shard.
     public interface Host {
         /// {@return the replica of a partition; null if there is none}
@@ -65,7 +65,7 @@ public final class Family {
     private boolean isReviewDue;
 
     /// Starts without parents and children.
-    public Family(Host host, Ports ports) {
+    public Resharding(Host host, Ports ports) {
         this.host = host;
         this.ports = ports;
     }
@@ -117,7 +117,7 @@ public final class Family {
         for (PartitionId parent : lineage.parentsOf(answer.header().partition())) {
             PartitionReplica replica = host.replicaOf(parent);
             if (replica != null && replica.role() instanceof Coordinator coordinator) {
-                coordinator.ending.onPollAnswer(node, answer);
+                coordinator.endProposer.onPollAnswer(node, answer);
             }
         }
     }
@@ -146,7 +146,7 @@ public final class Family {
         if (parents.isEmpty()) {
             return;
         }
-        List<Succession> ends =
+        List<EndEntry> ends =
                 parents.stream()
                         .flatMap(parent -> Stream.ofNullable(confirmedEndEntry(parent)))
                         .toList();
@@ -167,9 +167,9 @@ public final class Family {
         }
     }
 
-    private @Nullable Succession confirmedEndEntry(PartitionId parent) {
+    private @Nullable EndEntry confirmedEndEntry(PartitionId parent) {
         ReplicaLog log = runningLog(parent);
-        return log == null || log.confirmedEnd() == null ? null : log.succession();
+        return log == null || log.confirmedEnd() == null ? null : log.endEntry();
     }
 
     private void begin(PartitionId partition) {
@@ -180,7 +180,7 @@ public final class Family {
     }
 
     /// The coordinator of the first parent takes over at once, and the others wait for it (E6).
-    private void bootstrap(PartitionReplica child, List<Succession> ends) {
+    private void bootstrap(PartitionReplica child, List<EndEntry> ends) {
         try {
             if (!child.log.bootstrap(ends)) {
                 return;
@@ -210,20 +210,18 @@ public final class Family {
     }
 
     private void pollChildren(PartitionReplica parent) {
-        if (parent.log.succession() != null
-                || !(parent.role() instanceof Coordinator coordinator)) {
+        if (parent.log.endEntry() != null || !(parent.role() instanceof Coordinator coordinator)) {
             return;
         }
         PartitionReplica first = host.replicaOf(endingWith(parent).getFirst());
-        NodeId target =
-                first == null || first.log.succession() != null ? null : first.coordinator();
+        NodeId target = first == null || first.log.endEntry() != null ? null : first.coordinator();
         if (target != null && !target.equals(parent.host.self())) {
             coordinator.handOverTo(target);
         }
         SortedMap<PartitionId, List<NodeId>> children = new TreeMap<>();
         lineage.childrenOf(parent.partition())
                 .forEach(child -> children.put(child, host.nodesOf(child)));
-        coordinator.ending.review(
+        coordinator.endProposer.review(
                 children, coordinator.mayEnd(), (node, request) -> poll(parent, node, request));
     }
 
@@ -237,13 +235,13 @@ public final class Family {
     }
 
     private void tryToEnd(PartitionReplica parent) {
-        if (parent.log.succession() == null && parent.role() instanceof Coordinator coordinator) {
-            coordinator.ending.tryToEnd(
+        if (parent.log.endEntry() == null && parent.role() instanceof Coordinator coordinator) {
+            coordinator.endProposer.tryToEnd(
                     endingWith(parent).stream()
                             .filter(other -> !other.equals(parent.partition()))
                             .map(this::stageOf)
                             .findFirst()
-                            .orElse(Ending.Stage.DRAINED));
+                            .orElse(EndEntryProposer.Stage.DRAINED));
         }
     }
 
@@ -252,13 +250,13 @@ public final class Family {
         return lineage.parentsOf(lineage.childrenOf(parent.partition()).getFirst());
     }
 
-    private Ending.Stage stageOf(PartitionId parent) {
+    private EndEntryProposer.Stage stageOf(PartitionId parent) {
         PartitionReplica replica = host.replicaOf(parent);
-        if (replica != null && replica.log.succession() != null) {
-            return Ending.Stage.ENDED;
+        if (replica != null && replica.log.endEntry() != null) {
+            return EndEntryProposer.Stage.ENDED;
         }
         return replica != null && replica.role() instanceof Coordinator coordinator
-                ? coordinator.ending.stage()
-                : Ending.Stage.WAITING;
+                ? coordinator.endProposer.stage()
+                : EndEntryProposer.Stage.WAITING;
     }
 }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 ///
 /// @param history the history of the parent at its end
 /// @param children the first configuration of each child
-public record Succession(
+public record EndEntry(
         PartitionEnd end, int history, SortedMap<PartitionId, Configuration> children) {
     void encode(ByteWriter out) {
         out.varint(end.position().index());
@@ -31,7 +31,7 @@ public record Succession(
         });
     }
 
-    static Succession decode(ByteReader in) {
+    static EndEntry decode(ByteReader in) {
         LogPosition position = new LogPosition(in.size(), in.size());
         int history = in.small();
         long lastSequence = in.zigzag();
@@ -39,7 +39,7 @@ public record Succession(
         for (int left = in.count(Integer.BYTES); left > 0; left--) {
             children.put(new PartitionId(in.u32()), Configuration.decode(in.raw(in.count(1))));
         }
-        return new Succession(
+        return new EndEntry(
                 new PartitionEnd(position, lastSequence, List.copyOf(children.keySet())),
                 history,
                 children);
