@@ -30,7 +30,7 @@ public record PartitionView(
         QuorumInUse quorum,
         @Nullable Origin origin,
         @Nullable PartitionEnd end) {
-    /// {@return the last sequence for readers, who do not see the trims after the end}
+    /// {@return the last sequence that readers see, which excludes the trims after the end}
     public long lastVisibleSequence() {
         return end == null ? lastSequence : end.lastSequence();
     }

@@ -15,6 +15,7 @@ import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.LogState;
 import io.ridgeline.spi.storage.PartitionLog;
+import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +27,8 @@ import java.util.UUID;
 
 /// A log in a [MemoryBucket].
 public final class MemoryLog implements PartitionLog, LogReader {
+    final List<Search> announcedSearches = new ArrayList<>();
+
     private final MemoryBucket bucket;
     private UUID storageId;
     private Condition condition = new Condition.Clean();
@@ -325,5 +328,10 @@ public final class MemoryLog implements PartitionLog, LogReader {
         return entries.reversed().stream()
                 .filter(entry -> entry.kind() == EntryKind.LOCKS)
                 .findFirst();
+    }
+
+    @Override
+    public void prefetch(Search search) {
+        announcedSearches.add(search);
     }
 }

@@ -7,8 +7,6 @@ import io.ridgeline.engine.TestCluster.Node;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.quorum.Quorum;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -49,11 +47,7 @@ class RecoveryTest {
             TestCluster cluster,
             Node node,
             Function<Consumer<CommandResult>, AdminCommand> command) {
-        List<CommandResult> results = new ArrayList<>();
-        node.shard().onCommand(command.apply(results::add), cluster.now);
-        node.turn();
-        cluster.run(10 * SECOND);
-        assertThat(results).containsExactly(new CommandResult.Done());
+        assertThat(cluster.command(node, command)).isEqualTo(new CommandResult.Done());
     }
 
     /// Restores all links. All replicas but one must be fenced, and able to rejoin.

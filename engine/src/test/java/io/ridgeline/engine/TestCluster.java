@@ -23,6 +23,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A small cluster in virtual time, for tests of single rules. The simulation module has a more
@@ -280,6 +282,16 @@ final class TestCluster {
         }
         assertThat(answers).hasSize(1);
         return answers.getFirst();
+    }
+
+    /// Executes an operator's command, and lets the cluster settle.
+    CommandResult command(Node node, Function<Consumer<CommandResult>, AdminCommand> command) {
+        List<CommandResult> results = new ArrayList<>();
+        node.shard().onCommand(command.apply(results::add), now);
+        node.turn();
+        run(10 * SECOND);
+        assertThat(results).hasSize(1);
+        return results.getFirst();
     }
 
     /// Requires that all replicas have the same log, and that all of it is confirmed.

@@ -87,19 +87,19 @@ final class ConditionCheck {
 
     private @Nullable AppendResult check(QueryCondition condition, String partitionKey) {
         PartitionPosition after = condition.after();
-        Search search = condition.search(partitionKey);
-        boolean hasReachedPosition = after == null;
-        for (ReplicaLog each : log.ancestry().logsOf(partitionKey).reversed()) {
-            hasReachedPosition |= after != null && isIn(each, after);
-            if (hasReachedPosition) {
-                AppendResult result = search(each, search);
-                if (result != null) {
-                    return result;
-                }
-                search = search.after(-1);
-            }
+        List<ReplicaLog> logs = log.ancestry().logsAfter(partitionKey, after);
+        if (logs.isEmpty() || (after != null && !isIn(logs.getFirst(), after))) {
+            return new AppendResult.PositionInvalid(context.partition());
         }
-        return hasReachedPosition ? null : new AppendResult.PositionInvalid(context.partition());
+        Search search = condition.search(partitionKey);
+        for (ReplicaLog each : logs) {
+            AppendResult result = search(each, search);
+            if (result != null) {
+                return result;
+            }
+            search = search.after(-1);
+        }
+        return null;
     }
 
     private @Nullable AppendResult search(ReplicaLog searched, Search search) {
@@ -138,8 +138,7 @@ final class ConditionCheck {
     /// {@return whether the events up to a position are those of a log} (D3) In an ancestor, it may
     /// be that of a trim which has not arrived here.
     private static boolean isIn(ReplicaLog log, PartitionPosition position) {
-        return position.partition().equals(log.partition())
-                && (position.sequence() < log.nextSequence() || log.confirmedEnd() != null)
+        return (position.sequence() < log.nextSequence() || log.confirmedEnd() != null)
                 && position.sequence()
                         <= Fork.lastSharedSequence(log.forks(), position.history(), log.history());
     }

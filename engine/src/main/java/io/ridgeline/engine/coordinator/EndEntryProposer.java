@@ -12,9 +12,7 @@ import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.EndEntry;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
-import io.ridgeline.engine.message.Header;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
-import io.ridgeline.engine.message.Takeover.PollRequest;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.quorum.Quorum;
@@ -24,7 +22,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.BiConsumer;
 
 /// Ends a partition for which the layout plans children (E2 to E4, E10).
 ///
@@ -47,6 +44,12 @@ public final class EndEntryProposer {
         DRAINED,
         /// Its log has the end entry.
         ENDED
+    }
+
+    /// Asks the replica of a child on a node for its storage id.
+    public interface Poller {
+        /// Sends the poll, whose answer repeats the nonce.
+        void poll(NodeId node, PartitionId child, long nonce);
     }
 
     private final ReplicaLog log;
@@ -105,14 +108,11 @@ public final class EndEntryProposer {
     ///
     /// @param placements the nodes that should hold each child
     /// @param mayAppend whether the coordinator accepts writes, and knows the locks
-    /// @param poll asks the replica of a child on a node
     public void review(
-            SortedMap<PartitionId, List<NodeId>> placements,
-            boolean mayAppend,
-            BiConsumer<NodeId, PollRequest> poll) {
+            SortedMap<PartitionId, List<NodeId>> placements, boolean mayAppend, Poller poller) {
         children = placements;
         if (context.now() >= pollAt) {
-            poll(poll);
+            poll(poller);
         }
         if (mayAppend
                 && context.now() >= pausedUntil
@@ -152,15 +152,11 @@ public final class EndEntryProposer {
     }
 
     /// The nonce is the time of the poll, so that an old answer does not count.
-    private void poll(BiConsumer<NodeId, PollRequest> poll) {
+    private void poll(Poller poller) {
         firstPollAt = Math.min(firstPollAt, context.now());
         pollAt = context.now() + context.timings().heartbeatNanos();
-        children.forEach((child, nodes) ->
-                nodes.forEach(node ->
-                        poll.accept(
-                                node,
-                                new PollRequest(
-                                        new Header(child, 0, 0, log.storageId()), context.now()))));
+        children.forEach(
+                (child, nodes) -> nodes.forEach(node -> poller.poll(node, child, context.now())));
     }
 
     private boolean mayEnd() {

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// If the partition is to leave this node, a replica that stays gets it soon (N6).
 public final class Failback {
+    /// The time between two calls of [#handOverTo] that take effect, in timeouts of a transfer.
+    private static final int HANDOVER_INTERVAL_TRANSFERS = 5;
+
     private final ReplicaLog log;
     private final ReplicaContext context;
     private final FailureDetector detector;
@@ -27,6 +30,7 @@ public final class Failback {
     private boolean followsPreference;
     private long dueAt = Long.MAX_VALUE;
     private @Nullable NodeId candidate;
+    private long nextHandoverAt;
 
     /// Starts without effect until [#begin].
     public Failback(
@@ -42,6 +46,7 @@ public final class Failback {
         this.replication = replication;
         this.transfer = transfer;
         this.delay = delay;
+        this.nextHandoverAt = context.now();
     }
 
     /// The epoch is confirmed.
@@ -122,10 +127,17 @@ public final class Failback {
         }
     }
 
-    /// Gives the partition to a replica, if that has caught up.
+    /// Gives the partition to a replica, if that has caught up. A transfer holds up all writes, so
+    /// a failed one is repeated only after a pause.
     public void handOverTo(NodeId target) {
         Progress progress = replication.of(target);
-        if (isEpochConfirmed && progress != null && isFit(progress) && !transfer.isActive()) {
+        if (isEpochConfirmed
+                && progress != null
+                && isFit(progress)
+                && !transfer.isActive()
+                && context.now() >= nextHandoverAt) {
+            nextHandoverAt =
+                    context.now() + HANDOVER_INTERVAL_TRANSFERS * context.timings().transferNanos();
             start(target);
         }
     }

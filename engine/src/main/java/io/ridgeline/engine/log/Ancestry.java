@@ -1,7 +1,10 @@
 package io.ridgeline.engine.log;
 
 import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.Fork;
 import io.ridgeline.engine.Lineage;
+import io.ridgeline.engine.PartitionPosition;
+import io.ridgeline.engine.QueryCondition;
 import io.ridgeline.engine.SlotSet;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Slots;
@@ -9,6 +12,7 @@ import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EventLocation;
+import io.ridgeline.spi.storage.Search;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -87,6 +91,30 @@ public final class Ancestry {
         }
     }
 
+    /// {@return the logs that can have events of a key after a position, the oldest first; empty if
+    /// none of them is that of the position}
+    ///
+    /// @param after null for all events
+    public List<ReplicaLog> logsAfter(String key, @Nullable PartitionPosition after) {
+        List<ReplicaLog> logs = logsOf(key).reversed();
+        int first = 0;
+        while (after != null
+                && first < logs.size()
+                && !logs.get(first).partition().equals(after.partition())) {
+            first++;
+        }
+        return logs.subList(first, logs.size());
+    }
+
+    /// Announces the searches for a condition.
+    public void prefetch(String key, QueryCondition condition) {
+        Search search = condition.search(key);
+        for (ReplicaLog each : logsAfter(key, condition.after())) {
+            each.storage().prefetch(search);
+            search = search.after(-1);
+        }
+    }
+
     /// {@return the version of a stream's last event; −1 if it has none}
     public long lastVersion(StreamKey stream) {
         for (ReplicaLog each : logsOf(stream.partitionKey())) {
@@ -155,6 +183,21 @@ public final class Ancestry {
     /// {@return the index of this log with which an entry that was found is confirmed}
     public long confirmedWith(Entry entry) {
         return entry.partition().equals(log.partition()) ? entry.index() : 0;
+    }
+
+    /// {@return the history of the last recovery that an ancestor had before its end; 0 if none had
+    /// one} A log of a lower history continues an end that this recovery has given up (E13).
+    public int firstHistory() {
+        int history = 0;
+        for (Ancestor ancestor : ancestors) {
+            EndEntry end = ancestor.log.endEntry();
+            for (Fork fork : ancestor.log.forks()) {
+                if (end == null || fork.newHistory() <= end.history()) {
+                    history = Math.max(history, fork.newHistory());
+                }
+            }
+        }
+        return history;
     }
 
     /// Searches all these logs for damage, after a lookup has failed.

@@ -31,7 +31,6 @@ import io.ridgeline.spi.storage.LogState;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -682,13 +681,21 @@ public final class ReplicaLog {
         if (isSole() || (isFoundingMember && isVoter())) {
             return true;
         }
-        Optional<Entry> last = log.configuration(Math.min(watermark.index(), durableIndex));
-        Optional<Entry> proven =
-                last.filter(entry -> entry.index() > 1)
-                        .flatMap(entry -> log.configuration(entry.index() - 1));
-        return isVoter()
-                && proven.isPresent()
-                && Configuration.decode(proven.get().payload()).names(self, storageId);
+        try {
+            return isVoter()
+                    && log.configuration(Math.min(watermark.index(), durableIndex))
+                            .filter(last -> last.index() > 1)
+                            .flatMap(last -> log.configuration(last.index() - 1))
+                            .filter(proven ->
+                                    Configuration.decode(proven.payload()).names(self, storageId))
+                            .isPresent();
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.DAMAGED) {
+                throw e;
+            }
+            repair.search();
+            return false;
+        }
     }
 
     /// {@return whether this replica has no log, but has made a promise}

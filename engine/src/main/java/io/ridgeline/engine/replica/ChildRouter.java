@@ -10,27 +10,19 @@ import io.ridgeline.engine.TransactionStep;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Slots;
-import io.ridgeline.spi.event.StreamKey;
-import io.ridgeline.spi.event.Transaction;
-import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.EventLocation;
-import io.ridgeline.spi.storage.StorageException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /// Hands the writes for a partition that has ended to its children (E9).
 ///
-/// Between the end entry and the first coordinator of the child, writes wait here. They keep their
-/// order, whether they name the parent or the child.
+/// Between the end entry and the first coordinator of the child, writes wait here. Those that name
+/// the same partition keep their order.
 public final class ChildRouter {
     private record Held(ExecuteTransaction request, long untilNanos) {}
 
@@ -42,9 +34,7 @@ public final class ChildRouter {
     /// By the partition for which they wait, each in the order of arrival.
     private final SortedMap<PartitionId, Queue<Held>> held = new TreeMap<>();
 
-    /// The next steps of trims. A reply must not call the shard, so they wait for the end of the
-    /// turn.
-    private final Queue<Runnable> trimSteps = new ArrayDeque<>();
+    private final AncestorTrims trims;
 
     /// @param clock the time of the shard's current input
     public ChildRouter(
@@ -56,11 +46,12 @@ public final class ChildRouter {
         this.host = host;
         this.settings = settings;
         this.clock = clock;
+        this.trims = new AncestorTrims(resharding, host);
     }
 
     /// Executes a write for a parent or a child.
     public void execute(ExecuteTransaction request) {
-        if (AncestorTrim.isFor(request.partition(), request.transaction())) {
+        if (AncestorTrims.isFor(request.partition(), request.transaction())) {
             host.execute(request);
             return;
         }
@@ -81,14 +72,15 @@ public final class ChildRouter {
         if (replica == null || !mustWait(replica)) {
             host.execute(
                     request.transaction().isTrim() && replica != null && replica.isCoordinating()
-                            ? withAncestors(routed)
+                            ? trims.withAncestors(routed)
                             : routed);
         } else if (step != null
                 && step.kind() == TransactionStep.Kind.ASK
                 && isOver(step.attempt(), replica.log)) {
             routed.answer(
-                    lookUp(owner, ended -> decisionOf(step.attempt(), ended))
-                            .orElse(unknown(routed)));
+                    resharding
+                            .lookUp(owner, ended -> decisionOf(step.attempt(), ended))
+                            .orElse(new AppendResult.Indeterminate(owner, Cause.TIMEOUT)));
         } else {
             Queue<Held> queue = held.computeIfAbsent(owner, _ -> new ArrayDeque<>());
             if (queue.size() < settings.limits().pendingEntriesMax()) {
@@ -162,90 +154,6 @@ public final class ChildRouter {
                 .orElse(new AppendResult.Released(ended.partition()));
     }
 
-    /// {@return the result of a lookup in a replica and its ancestors; empty if they cannot be
-    /// read}
-    private <T> Optional<T> lookUp(PartitionId partition, Function<ReplicaLog, T> lookup) {
-        List<T> result = new ArrayList<>();
-        host.call(
-                partition,
-                replica -> {
-                    try {
-                        if (replica.log.ancestry().isComplete()) {
-                            result.add(lookup.apply(replica.log));
-                        }
-                    } catch (StorageException e) {
-                        if (e.kind() != StorageException.Kind.DAMAGED) {
-                            throw e;
-                        }
-                        replica.log.ancestry().searchForDamage();
-                    }
-                });
-        return result.stream().findFirst();
-    }
-
-    private static AppendResult unknown(ExecuteTransaction request) {
-        return new AppendResult.Indeterminate(request.partition(), Cause.TIMEOUT);
-    }
-
-    // ---- trims ----
-
-    /// {@return a trim that is acknowledged only once the ancestors have it, too} (E12)
-    private ExecuteTransaction withAncestors(ExecuteTransaction trim) {
-        StreamKey stream = Trim.of(trim.transaction()).stream();
-        return trim.withReply(result -> {
-            if (result instanceof AppendResult.Appended) {
-                trimSteps.add(() ->
-                        lookUp(trim.partition(), log -> missingTrims(log, stream))
-                                .ifPresentOrElse(
-                                        missing -> trimAncestors(trim, result, missing),
-                                        () -> trim.answer(unknown(trim))));
-            } else {
-                trim.answer(result);
-            }
-        });
-    }
-
-    private static SortedMap<PartitionId, Transaction> missingTrims(
-            ReplicaLog log, StreamKey stream) {
-        SortedMap<PartitionId, Transaction> missing = new TreeMap<>();
-        long firstVersion = 0;
-        for (ReplicaLog each : log.ancestry().logsOf(stream.partitionKey())) {
-            long confirmed = each.firstVersion(stream, each.watermark().index());
-            long wanted = Math.min(firstVersion, each.storage().lastVersion(stream) + 1);
-            if (wanted > confirmed) {
-                missing.put(each.partition(), AncestorTrim.of(each.partition(), stream, wanted));
-            }
-            firstVersion = Math.max(firstVersion, confirmed);
-        }
-        return missing;
-    }
-
-    private void trimAncestors(
-            ExecuteTransaction trim,
-            AppendResult acknowledgement,
-            SortedMap<PartitionId, Transaction> missing) {
-        Map.Entry<PartitionId, Transaction> oldest = missing.pollFirstEntry();
-        if (oldest == null) {
-            trim.answer(acknowledgement);
-            return;
-        }
-        host.execute(
-                new ExecuteTransaction(
-                        oldest.getKey(),
-                        oldest.getValue(),
-                        List.of(),
-                        trim.deadlineNanos(),
-                        0,
-                        List.of(),
-                        result -> {
-                            if (result instanceof AppendResult.Appended) {
-                                trimSteps.add(() -> trimAncestors(trim, acknowledgement, missing));
-                            } else {
-                                trim.answer(unknown(trim));
-                            }
-                        }));
-    }
-
     // ---- the turn ----
 
     /// Passes on the writes that can go on, and refuses those that have waited too long.
@@ -262,9 +170,7 @@ public final class ChildRouter {
             }
         }
         held.values().removeIf(Queue::isEmpty);
-        while (!trimSteps.isEmpty()) {
-            trimSteps.remove().run();
-        }
+        trims.endTurn();
     }
 
     /// {@return the time at which [#endTurn] has work; the largest number if nothing waits}
@@ -272,7 +178,7 @@ public final class ChildRouter {
         if (isEmpty()) {
             return Long.MAX_VALUE;
         }
-        return trimSteps.isEmpty()
+        return trims.isIdle()
                 ? held.values().stream()
                         .mapToLong(queue -> queue.element().untilNanos)
                         .min()
@@ -282,6 +188,6 @@ public final class ChildRouter {
 
     /// {@return whether no write waits}
     public boolean isEmpty() {
-        return held.isEmpty() && trimSteps.isEmpty();
+        return held.isEmpty() && trims.isIdle();
     }
 }

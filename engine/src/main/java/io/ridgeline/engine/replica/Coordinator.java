@@ -197,6 +197,13 @@ final class Coordinator extends RoleState {
             request.answer(new AppendResult.Stopping(host.partition()));
             return;
         }
+        if (log.memberships().isEmpty()) {
+            // Nothing could be confirmed, and the partition may have ended (E4).
+            request.answer(
+                    new AppendResult.Stopped(
+                            host.partition(), "the configuration is being repaired"));
+            return;
+        }
         if (restore.isActive()) {
             request.answer(
                     new AppendResult.Stopped(
@@ -225,7 +232,7 @@ final class Coordinator extends RoleState {
     /// {@return whether a split or merge is in the way of a write, so that it was refused}
     private boolean refuseByLineage(ExecuteTransaction request) {
         if (log.endEntry() != null
-                && !AncestorTrim.isFor(host.partition(), request.transaction())) {
+                && !AncestorTrims.isFor(host.partition(), request.transaction())) {
             // This node has not got the layout with the children yet (E4).
             request.answer(
                     new AppendResult.NotCoordinator(
@@ -256,8 +263,8 @@ final class Coordinator extends RoleState {
                         .noneMatch(lock -> lock.attempt().equals(step.attempt()));
     }
 
-    /// {@return whether nothing but [EndEntryProposer] itself keeps the partition from ending}
-    boolean mayEnd() {
+    /// {@return whether this coordinator orders writes at the moment, and knows the locks}
+    boolean acceptsWrites() {
         return available && !transfer.isActive() && !host.isShuttingDown() && loadLocks();
     }
 
@@ -499,6 +506,13 @@ final class Coordinator extends RoleState {
         reviewMembers();
         upgrade.review();
         failback.review();
+    }
+
+    /// Acknowledgements confirm nothing while a configuration is damaged.
+    @Override
+    void onRepaired() {
+        advanceWatermark();
+        onContactChanged();
     }
 
     private void reviewQuorumContact() {

@@ -220,7 +220,7 @@ public final class PartitionReplica {
                 switch (page.purpose()) {
                     case REPAIR -> {
                         if (log.repair().onPage(page)) {
-                            role.onContactChanged();
+                            role.onRepaired();
                         }
                     }
                     case LEARN -> role.onLearnerPage(sender, page);
@@ -252,6 +252,17 @@ public final class PartitionReplica {
         }
         host.publish();
         return true;
+    }
+
+    /// Gives up this child if a recovery has given up the end of an ancestor (E13).
+    void followAncestorHistory() {
+        int history = log.ancestry().firstHistory();
+        if (history > highestHistory()) {
+            if (!joinHistory(history)) {
+                fence(history);
+            }
+            host.digestChanged();
+        }
     }
 
     /// A last-resort recovery went on without this replica (F3).
@@ -467,7 +478,7 @@ public final class PartitionReplica {
             log.ancestry().prefetch(request.transaction());
             for (AppendCondition condition : request.conditions()) {
                 if (condition instanceof QueryCondition query) {
-                    log.storage().prefetch(query.search(request.transaction().partitionKey()));
+                    log.ancestry().prefetch(request.transaction().partitionKey(), query);
                 }
             }
         }
@@ -513,9 +524,13 @@ public final class PartitionReplica {
         } else if (!log.last().equals(command.expectedLast())) {
             return new CommandResult.Refused(
                     "the log has changed since its export; export it again");
-        } else if (!leadership.isLed()) {
+        } else if (!leadership.isLed() && log.history() >= log.ancestry().firstHistory()) {
+            // A child that was given up with the end of its parent has no coordinator to wait for
+            // (E13).
             return new CommandResult.Refused(
-                    "the recovered partition has no coordinator, so this may be its last copy; start the other replicas first");
+                    host.lineage().parentsOf(host.partition()).isEmpty()
+                            ? "the recovered partition has no coordinator, so this may be its last copy; start the other replicas first"
+                            : "the partition has no coordinator, so this may be its last copy; start the other replicas, let its parents rejoin, and repeat this once they have caught up");
         }
         host.remove();
         return new CommandResult.Done();

@@ -9,6 +9,7 @@ import io.ridgeline.engine.log.EndEntry;
 import io.ridgeline.engine.log.EpochStart.Reason;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.message.Header;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.Phase;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
@@ -18,14 +19,18 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.transport.Lane;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +55,11 @@ public final class Resharding {
     private final Host host;
     private final Ports ports;
 
-    /// The partitions of which some node has shown a log, perhaps before the layout arrived.
+    /// The highest history in which some node has shown a partition, perhaps before the layout
+    /// arrived.
+    private final Map<PartitionId, Integer> histories = new HashMap<>();
+
+    /// The partitions of which some node has shown a log in that history.
     private final Set<PartitionId> withLog = new HashSet<>();
 
     private final Set<PartitionId> begun = new HashSet<>();
@@ -58,7 +67,7 @@ public final class Resharding {
     /// The children whose ancestry was complete at the last review.
     private final Set<PartitionId> complete = new HashSet<>();
 
-    /// The parents whose replica here has no end entry.
+    /// The parents whose replica here has no confirmed end.
     private final List<PartitionId> openParents = new ArrayList<>();
 
     private Lineage lineage = Lineage.NONE;
@@ -109,7 +118,21 @@ public final class Resharding {
 
     /// Another node has sent the digest of a replica.
     public void onDigest(DigestEntry entry) {
-        isReviewDue |= entry.last().index() > 0 && withLog.add(entry.partition());
+        int highest = noteHistory(entry.partition(), entry.history());
+        isReviewDue |=
+                entry.history() == highest
+                        && entry.last().index() > 0
+                        && withLog.add(entry.partition());
+    }
+
+    /// {@return the highest known history of a partition} The logs of lower ones were given up.
+    private int noteHistory(PartitionId partition, int history) {
+        int known = histories.getOrDefault(partition, 0);
+        if (history > known) {
+            histories.put(partition, history);
+            withLog.remove(partition);
+        }
+        return Math.max(known, history);
     }
 
     /// A replica has answered a poll, perhaps that of its parent's coordinator.
@@ -120,6 +143,27 @@ public final class Resharding {
                 coordinator.endProposer.onPollAnswer(node, answer);
             }
         }
+    }
+
+    /// {@return the result of a lookup in a replica and its ancestors; empty if they cannot be
+    /// read}
+    <T> Optional<T> lookUp(PartitionId partition, Function<ReplicaLog, T> lookup) {
+        List<T> result = new ArrayList<>();
+        host.call(
+                partition,
+                replica -> {
+                    try {
+                        if (replica.log.ancestry().isComplete()) {
+                            result.add(lookup.apply(replica.log));
+                        }
+                    } catch (StorageException e) {
+                        if (e.kind() != StorageException.Kind.DAMAGED) {
+                            throw e;
+                        }
+                        replica.log.ancestry().searchForDamage();
+                    }
+                });
+        return result.stream().findFirst();
     }
 
     /// Takes the steps that the inputs of this turn allow.
@@ -145,6 +189,10 @@ public final class Resharding {
         }
         if (parents.isEmpty()) {
             return;
+        }
+        if (log != null) {
+            host.call(partition, PartitionReplica::followAncestorHistory);
+            noteHistory(partition, log.history());
         }
         List<EndEntry> ends =
                 parents.stream()
@@ -222,15 +270,19 @@ public final class Resharding {
         lineage.childrenOf(parent.partition())
                 .forEach(child -> children.put(child, host.nodesOf(child)));
         coordinator.endProposer.review(
-                children, coordinator.mayEnd(), (node, request) -> poll(parent, node, request));
+                children,
+                coordinator.acceptsWrites(),
+                (node, child, nonce) -> poll(parent, node, child, nonce));
     }
 
-    private void poll(PartitionReplica parent, NodeId node, PollRequest request) {
-        PartitionReplica child = host.replicaOf(request.header().partition());
+    private void poll(PartitionReplica parent, NodeId node, PartitionId child, long nonce) {
+        PartitionReplica local = host.replicaOf(child);
         if (!node.equals(parent.host.self())) {
-            parent.host.send(node, Lane.CONTROL, request);
-        } else if (child != null && child.answersPolls()) {
-            onPollAnswer(node, child.leadership.pollAnswer(request.nonce(), false));
+            Header header =
+                    new Header(child, histories.getOrDefault(child, 0), 0, parent.log.storageId());
+            parent.host.send(node, Lane.CONTROL, new PollRequest(header, nonce));
+        } else if (local != null && local.answersPolls()) {
+            onPollAnswer(node, local.leadership.pollAnswer(nonce, false));
         }
     }
 

@@ -98,6 +98,11 @@ abstract sealed class RoleState permits Follower, Candidate, Coordinator, Stoppe
     /// Nodes are alive or silent, or have changed their claims.
     void onContactChanged() {}
 
+    /// Damaged entries can be read again.
+    void onRepaired() {
+        onContactChanged();
+    }
+
     /// The partition should be on other nodes.
     void onPlaced() {}
 

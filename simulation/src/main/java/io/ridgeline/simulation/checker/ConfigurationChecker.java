@@ -81,7 +81,11 @@ final class ConfigurationChecker {
             LogTreeConfiguration configuration,
             ChosenEvents events) {
         int spoken = newestVersions.getOrDefault(incarnation, Integer.MAX_VALUE);
-        if (configuration.logVersion() > spoken && state.role() != Role.STOPPED) {
+        // With a damaged configuration, the replica learns the version only from its repair.
+        boolean isPassive =
+                state.role() == Role.STOPPED
+                        || (state.role() == Role.FOLLOWING && !state.readable());
+        if (configuration.logVersion() > spoken && !isPassive) {
             throw new Violation(
                     "a node stops where it cannot read the log",
                     "%s speaks version %d, and its log of partition %s uses %d: %s"

@@ -4,11 +4,14 @@ import io.ridgeline.simulation.checker.DurableState;
 import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -20,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// order. Both survive a process crash. A power failure keeps the durable contents and a random
 /// prefix of the cached writes.
 public final class SimDisk implements DurableState {
+    /// Configurations are few, but much depends on them.
+    private static final double CONFIGURATION_DAMAGE_SHARE = 0.2;
+
     private final int node;
     private final NodeId name;
     private final SeededRandom random;
@@ -169,7 +175,8 @@ public final class SimDisk implements DurableState {
 
     /// Flips bits in a durable entry.
     ///
-    /// @param place the position in the log, from 0 to 1
+    /// @param place the position in the log, from 0 to 1. The lowest values choose among the
+    ///   configurations
     /// @param atMost the last index that may be damaged
     /// @return the damaged index; 0 if there is none
     public long damage(PartitionId partition, double place, long atMost) {
@@ -178,8 +185,18 @@ public final class SimDisk implements DurableState {
         if (image == null || end == 0) {
             return 0;
         }
-        long index = 1 + (long) (place * end);
-        index = Math.min(index, end);
+        long index = Math.min(1 + (long) (place * end), end);
+        if (place < CONFIGURATION_DAMAGE_SHARE) {
+            List<Entry> configurations =
+                    image.entries.stream()
+                            .limit(end)
+                            .filter(entry -> entry.kind() == EntryKind.CONFIGURATION)
+                            .toList();
+            index =
+                    configurations
+                            .get((int) (place / CONFIGURATION_DAMAGE_SHARE * configurations.size()))
+                            .index();
+        }
         image.damaged.add(index);
         return index;
     }

@@ -292,7 +292,8 @@ final class SimLog implements PartitionLog {
     public Optional<Entry> configuration(long lastIndex) {
         for (int i = configurations.size() - 1; i >= 0; i--) {
             if (configurations.get(i).index() <= lastIndex) {
-                return Optional.of(configurations.get(i));
+                long index = configurations.get(i).index();
+                return Optional.of(reader.entries(index, index, 1).getFirst());
             }
         }
         return Optional.empty();

@@ -15,6 +15,7 @@ import io.ridgeline.engine.TransactionAttempt;
 import io.ridgeline.engine.TransactionStep;
 import io.ridgeline.engine.TransactionStep.Kind;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
+import io.ridgeline.engine.message.FromCoordinator.TransferConsent;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.transaction.MultiKeyTransaction;
 import io.ridgeline.engine.transaction.TransactionResult;
@@ -77,6 +78,10 @@ final class SplitScenarios {
                         SplitScenarios::underLoad,
                         "NO_EVENTS_AFTER_END"),
                 scenario(
+                        "E4: the coordinator cannot read its configurations when it appends the end",
+                        SplitScenarios::damagedConfiguration,
+                        "WRITES_NEED_CONFIGURATION"),
+                scenario(
                         "E5: a read at a node that has not got the layout",
                         SplitScenarios::readWithoutLayout,
                         "NO_READS_AFTER_END"),
@@ -106,6 +111,9 @@ final class SplitScenarios {
                         SplitScenarios::halfMerged,
                         "MERGE_NEEDS_BOTH_ENDS",
                         "ENDED_PARTITION_ANSWERS"),
+                scenario(
+                        "E10: writes go on while the second parent of a merge cannot be handed over",
+                        SplitScenarios::failingHandover),
                 scenario(
                         "T8: the retry of a committed transaction asks a partition that has ended",
                         SplitScenarios::askEnded,
@@ -177,6 +185,31 @@ final class SplitScenarios {
         driver.await("all answers", 3, () -> results.size() == 3_000);
         results.removeIf(Appended.class::isInstance);
         require(results.isEmpty(), "no write fails because of a split", results.toString());
+    }
+
+    /// Without its configurations, A does not know that the partition has ended.
+    private void damagedConfiguration() {
+        driver.hold(null, a, PartitionSyncResponse.class, 500 * MILLI);
+        a.storage().damage(FIRST, 0, false);
+        long before = driver.status(a).last().index();
+        plan(List.of(FIRST));
+        driver.await("end entry", 2, () -> driver.status(a).last().index() > before);
+        client.send(a, x.write(client.event(x)), _ -> {});
+        awaitChildren();
+        append(x);
+    }
+
+    private void failingHandover() {
+        driver.forceTakeover(b, SECOND);
+        driver.run(0.2);
+        driver.hold(b, a, TransferConsent.class, FOREVER);
+        plan(List.of(FIRST, SECOND));
+        driver.run(2.5);
+        List<AppendResult> results = new ArrayList<>();
+        client.send(b, y.write(client.event(y)), results::add);
+        driver.await("answer between two handovers", 0.1, () -> !results.isEmpty());
+        driver.endHolds();
+        awaitChildren();
     }
 
     private void readWithoutLayout() {

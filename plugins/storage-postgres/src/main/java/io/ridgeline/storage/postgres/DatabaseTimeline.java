@@ -10,6 +10,8 @@ import java.sql.Statement;
 ///
 /// After such a change, committed transactions may be missing, and nothing in the database tells
 /// which ones. A running process knows how far it was. A new one must assume the worst.
+///
+/// The column `bucket.lineage` stores it.
 final class DatabaseTimeline {
     private DatabaseTimeline() {}
 

@@ -1,0 +1,130 @@
+package io.ridgeline.engine.replica;
+
+import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.ExecuteTransaction;
+import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/// Repeats trims in the ancestors, which then hide the events and free their space (E12). These are
+/// the only writes that a partition accepts after its end.
+final class AncestorTrims {
+    private final Resharding resharding;
+    private final Resharding.Host host;
+
+    /// The next steps of trims. A reply must not call the shard, so they wait for the end of the
+    /// turn.
+    private final Queue<Runnable> steps = new ArrayDeque<>();
+
+    AncestorTrims(Resharding resharding, Resharding.Host host) {
+        this.resharding = resharding;
+        this.host = host;
+    }
+
+    /// {@return a trim that is acknowledged only once the ancestors have it, too}
+    ExecuteTransaction withAncestors(ExecuteTransaction trim) {
+        StreamKey stream = Trim.of(trim.transaction()).stream();
+        return trim.withReply(result -> {
+            if (result instanceof AppendResult.Appended) {
+                steps.add(() ->
+                        resharding
+                                .lookUp(trim.partition(), log -> missingTrims(log, stream))
+                                .ifPresentOrElse(
+                                        missing -> trimAncestors(trim, result, missing),
+                                        () -> trim.answer(unknown(trim))));
+            } else {
+                trim.answer(result);
+            }
+        });
+    }
+
+    private static SortedMap<PartitionId, Transaction> missingTrims(
+            ReplicaLog log, StreamKey stream) {
+        SortedMap<PartitionId, Transaction> missing = new TreeMap<>();
+        long firstVersion = 0;
+        for (ReplicaLog each : log.ancestry().logsOf(stream.partitionKey())) {
+            long confirmed = each.firstVersion(stream, each.watermark().index());
+            long wanted = Math.min(firstVersion, each.storage().lastVersion(stream) + 1);
+            if (wanted > confirmed) {
+                missing.put(each.partition(), of(each.partition(), stream, wanted));
+            }
+            firstVersion = Math.max(firstVersion, confirmed);
+        }
+        return missing;
+    }
+
+    private void trimAncestors(
+            ExecuteTransaction trim,
+            AppendResult acknowledgement,
+            SortedMap<PartitionId, Transaction> missing) {
+        Map.Entry<PartitionId, Transaction> oldest = missing.pollFirstEntry();
+        if (oldest == null) {
+            trim.answer(acknowledgement);
+            return;
+        }
+        host.execute(
+                new ExecuteTransaction(
+                        oldest.getKey(),
+                        oldest.getValue(),
+                        List.of(),
+                        trim.deadlineNanos(),
+                        0,
+                        List.of(),
+                        result -> {
+                            if (result instanceof AppendResult.Appended) {
+                                steps.add(() -> trimAncestors(trim, acknowledgement, missing));
+                            } else {
+                                trim.answer(unknown(trim));
+                            }
+                        }));
+    }
+
+    private static AppendResult unknown(ExecuteTransaction trim) {
+        return new AppendResult.Indeterminate(trim.partition(), Cause.TIMEOUT);
+    }
+
+    void endTurn() {
+        while (!steps.isEmpty()) {
+            steps.remove().run();
+        }
+    }
+
+    boolean isIdle() {
+        return steps.isEmpty();
+    }
+
+    /// {@return a trim that deletes the events below a version} Its id follows from its content.
+    private static Transaction of(PartitionId ancestor, StreamKey stream, long firstVersion) {
+        Trim trim = new Trim(stream, firstVersion - 1, 0);
+        return trim.toTransaction(idOf(ancestor, trim), 0);
+    }
+
+    /// {@return false for other writes, even for a client's trim that has taken an old route}
+    static boolean isFor(PartitionId ancestor, Transaction transaction) {
+        return transaction.isTrim()
+                && transaction.firstEvent().id().equals(idOf(ancestor, Trim.of(transaction)));
+    }
+
+    private static UUID idOf(PartitionId ancestor, Trim trim) {
+        String name =
+                Trim.TYPE
+                        + "/"
+                        + ancestor
+                        + "/"
+                        + trim.lastVersion()
+                        + "/"
+                        + trim.stream().stream();
+        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,161 @@
+package io.ridgeline.engine;
+
+import static io.ridgeline.engine.TestCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ridgeline.engine.TestCluster.Node;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Query;
+import io.ridgeline.spi.event.Slots;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.quorum.Quorum;
+import io.ridgeline.spi.storage.Search;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/// The parts of splits that the simulator's checker does not model: recoveries, and hints to the
+/// storage.
+class ReshardingTest {
+    private static final String KEY = "key";
+    private static final PartitionId PARENT = new PartitionId(0);
+    private static final Lineage SPLIT =
+            Lineage.NONE
+                    .including(PARENT, SlotSet.of(_ -> true))
+                    .splitting(PARENT, new PartitionId(1));
+    private static final List<PartitionId> CHILDREN = SPLIT.childrenOf(PARENT);
+    private static final PartitionId CHILD =
+            Objects.requireNonNull(SPLIT.childOf(PARENT, Slots.slotOf(KEY)));
+
+    private final TestCluster cluster =
+            new TestCluster(1, 3, 1, count -> Quorum.forWrite(count, count / 2 + 1));
+    private final Node a = cluster.node("a");
+    private final Node b = cluster.node("b");
+    private final Node c = cluster.node("c");
+    private long events;
+
+    ReshardingTest() {
+        cluster.run(5 * SECOND);
+        assertAppends(a, PARENT, 0);
+    }
+
+    @Test
+    void aRecoveryWithoutTheEndGivesUpTheChildren() {
+        cluster.isolate("c");
+        split();
+        assertAppends(a, CHILD, 1);
+        recover(c, PARENT);
+        assertAppends(c, PARENT, 1);
+
+        cluster.heal();
+        cluster.run(10 * SECOND);
+        assertAppends(c, PARENT, 2);
+        assertThat(rejoin(a, CHILD))
+                .as("before the parent")
+                .isInstanceOf(CommandResult.Refused.class);
+        for (Node node : List.of(a, b)) {
+            assertThat(CHILDREN).allMatch(child -> status(node, child).fenced());
+
+            assertThat(rejoin(node, PARENT)).isEqualTo(new CommandResult.Done());
+            assertThat(CHILDREN)
+                    .allMatch(child -> rejoin(node, child) instanceof CommandResult.Done);
+        }
+
+        assertAppends(a, CHILD, 3);
+        cluster.assertReplicasEqual();
+    }
+
+    @Test
+    void aRecoveryAfterTheEndKeepsTheChildren() {
+        split();
+        assertAppends(a, CHILD, 1);
+        cluster.isolate("c");
+        recover(c, PARENT);
+
+        cluster.heal();
+        cluster.run(10 * SECOND);
+        for (Node node : List.of(a, b)) {
+            assertThat(rejoin(node, PARENT)).isEqualTo(new CommandResult.Done());
+            assertThat(CHILDREN).noneMatch(child -> status(node, child).fenced());
+        }
+        assertAppends(a, CHILD, 2);
+    }
+
+    @Test
+    void theSearchesOfAConditionAreAnnouncedToAllItsLogs() {
+        split();
+        Query query = Query.ALL;
+        List<AppendCondition> conditions =
+                List.of(new QueryCondition(query, new PartitionPosition(PARENT, 0, 0)));
+        Node coordinator = Objects.requireNonNull(cluster.coordinator(CHILD));
+
+        coordinator
+                .shard()
+                .prefetch(
+                        new ExecuteTransaction(
+                                CHILD,
+                                Transaction.of(KEY, List.of(SingleNode.event(99, KEY, ""))),
+                                conditions,
+                                cluster.now,
+                                0,
+                                List.of(),
+                                _ -> {}));
+
+        assertThat(coordinator.bucket.log(PARENT).announcedSearches)
+                .containsExactly(new Search(KEY, query, 0));
+        assertThat(coordinator.bucket.log(CHILD).announcedSearches)
+                .containsExactly(new Search(KEY, query, -1));
+    }
+
+    private void split() {
+        cluster.partitions.addAll(CHILDREN);
+        SortedMap<PartitionId, List<NodeId>> placements = new TreeMap<>();
+        cluster.partitions.forEach(
+                each -> placements.put(each, List.copyOf(cluster.nodes.keySet())));
+        for (Node node : cluster.nodes.values()) {
+            node.shard().onLayout(1, placements, SPLIT, cluster.now);
+            node.turn();
+        }
+        cluster.run(10 * SECOND);
+    }
+
+    private void assertAppends(Node node, PartitionId partition, long version) {
+        assertThat(cluster.append(node, SingleNode.event(++events, KEY, "")))
+                .isInstanceOfSatisfying(
+                        AppendResult.Appended.class,
+                        appended -> {
+                            assertThat(appended.partition()).isEqualTo(partition);
+                            assertThat(appended.streams().getFirst().firstVersion())
+                                    .isEqualTo(version);
+                        });
+    }
+
+    private void recover(Node node, PartitionId partition) {
+        cluster.run(5 * SECOND);
+        assertThat(
+                        cluster.command(
+                                node,
+                                reply ->
+                                        new AdminCommand.Recover(
+                                                partition,
+                                                status(node, partition).last(),
+                                                0,
+                                                "",
+                                                false,
+                                                reply)))
+                .isEqualTo(new CommandResult.Done());
+    }
+
+    private CommandResult rejoin(Node node, PartitionId partition) {
+        return cluster.command(
+                node,
+                reply -> new AdminCommand.Rejoin(partition, status(node, partition).last(), reply));
+    }
+
+    private static PartitionStatus status(Node node, PartitionId partition) {
+        return Objects.requireNonNull(node.shard().status().get(partition));
+    }
+}

@@ -1,0 +1,138 @@
+package io.ridgeline.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ridgeline.client.QuorumRecovery;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RecoveryPlan;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.SchemaDefinition;
+import io.ridgeline.client.Source;
+import io.ridgeline.it.process.Cli;
+import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.TestEnvironment;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The only node that survives has missed a split, and the others return after its recovery (E13).
+/// Follows `docs/operations.md`.
+@Tag("long")
+class SplitRecoveryIT {
+    private static final String STREAM = "account-1";
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final ConditionFactory AWAIT = Awaitility.await().atMost(PATIENCE);
+
+    private final Path folder = TestEnvironment.folder(SplitRecoveryIT.class, "cluster");
+
+    @Test
+    void theEventsOfTheChildrenAreExportedAndTheSplitIsRepeated() {
+        try (LocalCluster cluster =
+                        LocalCluster.of(
+                                        folder,
+                                        3,
+                                        launcher -> launcher.with("ridgeline.partitions", "1"))
+                                .start();
+                RidgelineClient client =
+                        RidgelineClient.builder()
+                                .servers(cluster.addresses())
+                                .timeout(PATIENCE)
+                                .build()) {
+            cluster.logOnFailure(() -> {
+                splitWithoutTheThirdNode(cluster, client);
+                recoverOnTheThirdNode(cluster, client);
+                client.append(STREAM).event("AfterRecovery", "{}").send();
+
+                Cli cli = new Cli(folder, cluster.node(3).port());
+                // Fenced nodes do not become ready.
+                cluster.launch(1);
+                cluster.launch(2);
+                rejoin(cli, client, "n1");
+                rejoin(cli, client, "n2");
+                AWAIT.untilAsserted(() -> {
+                    assertThat(client.operations().layout().settled()).isTrue();
+                    assertThat(client.operations().health().findings())
+                            .allMatch(finding -> finding.code().equals("RECOVERED"));
+                });
+
+                assertThat(folder.resolve("n1-children.jsonl"))
+                        .content()
+                        .contains("InChild")
+                        .doesNotContain("$schemas");
+                cli.lines("import", "n1-children.jsonl");
+                try (Stream<RecordedEvent> events =
+                        client.read(Source.stream(STREAM)).linearizable().stream()) {
+                    assertThat(
+                                    events.map(event ->
+                                            event.type()
+                                                    + (event.partition() == 0
+                                                            ? " in the parent"
+                                                            : " in a child")))
+                            .containsExactly(
+                                    "BeforeSplit in the parent",
+                                    "AfterRecovery in the parent",
+                                    "InChild in a child");
+                }
+                assertThat(cluster.logs()).doesNotContain("internal error");
+            });
+        }
+    }
+
+    private void splitWithoutTheThirdNode(LocalCluster cluster, RidgelineClient client) {
+        client.append(STREAM).event("BeforeSplit", "{}").send();
+        AWAIT.until(() ->
+                client.operations().layout().settled()
+                        && cluster.status(3).getPartitions(0).getWatermark() == 0);
+        cluster.kill(3);
+        new Cli(folder, cluster.node(1).port()).lines("partition", "split", "0");
+        AWAIT.until(() ->
+                client.append(STREAM + "-probe").event("Probed", "{}").send().partition() > 0);
+        client.append(STREAM).event("InChild", "{}").send();
+        client.schemas().register("Count", SchemaDefinition.jsonSchema("{}"));
+    }
+
+    private static void recoverOnTheThirdNode(LocalCluster cluster, RidgelineClient client) {
+        cluster.kill(1);
+        cluster.kill(2);
+        cluster.launch(3);
+        AWAIT.ignoreExceptions()
+                .untilAsserted(() -> {
+                    QuorumRecovery recovery = client.operations().recovery();
+                    RecoveryPlan plan = recovery.plan(recovery.unavailablePartitions(), null);
+                    assertThat(plan.steps()).hasSize(2);
+                    assertThat(recovery.recover(plan, "test")).isEmpty();
+                });
+        cluster.awaitReady(3);
+    }
+
+    private static void rejoin(Cli cli, RidgelineClient client, String node) {
+        AWAIT.until(
+                () -> client.operations().recovery().fencedPartitions(node),
+                fenced -> fenced.size() == 4);
+        cli.lines(
+                "partition",
+                "rejoin",
+                "0",
+                "2147483648",
+                "--node",
+                node,
+                "--export",
+                node + "-parent.jsonl");
+        AWAIT.until(() ->
+                client.operations().health().findings().stream()
+                        .noneMatch(finding ->
+                                finding.node().equals(node) && finding.partition() == 0));
+        cli.lines(
+                "partition",
+                "rejoin",
+                "--all",
+                "--node",
+                node,
+                "--export",
+                node + "-children.jsonl");
+    }
+}
