@@ -9,6 +9,7 @@ import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ReadAllRequest;
+import io.ridgeline.api.v1.Subscriber;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.EventHandler;
@@ -415,6 +416,8 @@ class SplitIT {
                     .extracting(schema -> schema.schemaId())
                     .containsExactly(1, 2);
 
+            assertAncestorsCauseNoLag(client, written.getLast().position());
+
             AppendResult retry = client.append(FOLLOWED).event(first).send();
             assertThat(retry.isDuplicate()).isTrue();
             assertThat(retry.position()).isEqualTo(written.getFirst().position());
@@ -443,6 +446,21 @@ class SplitIT {
             assertThat(client.get(first.id())).isEmpty();
             assertThat(client.operations().health().findings()).isEmpty();
         }
+    }
+
+    /// The position names only the youngest partition.
+    private static void assertAncestorsCauseNoLag(RidgelineClient client, Position end) {
+        Received received = new Received(client.subscribe(Source.all()).after(end).name("late"));
+        assertThat(received.caughtUp).succeedsWithin(PATIENCE);
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .untilAsserted(() ->
+                        assertThat(
+                                        client.monitoring().subscribers().byNode().values().stream()
+                                                .flatMap(List::stream))
+                                .extracting(Subscriber::getName, Subscriber::getLagEvents)
+                                .containsExactly(tuple("late", 0L)));
+        received.subscription.close();
     }
 
     private static List<StreamPage.Summary> listStreams(RidgelineClient client) {

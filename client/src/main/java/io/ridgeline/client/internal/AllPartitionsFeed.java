@@ -12,10 +12,7 @@ final class AllPartitionsFeed implements Feed {
     private final Cursor cursor;
     private final Request request;
     private final boolean endless;
-
-    /// Null until the partitions are spread over several nodes, if that is known to be needed.
-    private volatile @Nullable Feed current;
-
+    private volatile Feed current;
     private volatile boolean closed;
     private volatile @Nullable CompletableFuture<ClusterMap> awaited;
 
@@ -24,53 +21,51 @@ final class AllPartitionsFeed implements Feed {
         this.cursor = cursor;
         this.request = request;
         this.endless = endless;
-        if (!feeds.nodes().map().needsSeveralNodes()) {
-            current = feeds.fromSingleNode(NodeSelector.any(feeds.nodes(), true), request, endless);
-        }
+        ClusterMap map = feeds.nodes().map();
+        current =
+                map.needsSeveralNodes()
+                        ? split(map)
+                        : feeds.fromSingleNode(
+                                NodeSelector.any(feeds.nodes(), true), request, endless);
     }
 
     @Override
     public byte @Nullable [] next() {
         while (true) {
-            Feed feed = current;
-            ClusterMap map;
-            if (feed == null) {
-                // With an old map, a reader that begins at the end would get old events of
-                // children.
-                map = cursor.isAnchored() ? feeds.nodes().map() : learn(null);
-            } else {
-                try {
-                    return feed.next();
-                } catch (FailureException e) {
-                    if (e.failure().code() != ErrorCode.NOT_REPLICA
-                            || !(feed instanceof SingleNodeFeed)) {
-                        throw e;
-                    }
-                    map = learn(e);
+            try {
+                return current.next();
+            } catch (FailureException e) {
+                if (e.failure().code() != ErrorCode.NOT_REPLICA
+                        || !(current instanceof SingleNodeFeed)) {
+                    throw e;
                 }
+                ClusterMap map = learn(e);
+                if (map == null) {
+                    return null;
+                }
+                current = split(map);
             }
-            if (map == null) {
-                return null;
-            }
-            feed = new MultiNodeFeed(feeds, map, cursor, request, endless);
-            current = feed;
             if (closed) {
-                feed.close();
+                current.close();
             }
         }
     }
 
+    private Feed split(ClusterMap map) {
+        return new MultiNodeFeed(feeds, map, cursor, request, endless);
+    }
+
     /// Finds the nodes that hold each partition.
     ///
-    /// @param refusal thrown if the servers do not know; null if they are known to
+    /// @param refusal thrown if the servers do not know
     /// @return null if the feed was closed meanwhile
-    private @Nullable ClusterMap learn(@Nullable FailureException refusal) {
+    private @Nullable ClusterMap learn(FailureException refusal) {
         while (!closed) {
             CompletableFuture<ClusterMap> learning = feeds.refresher().fetch().copy();
             awaited = learning;
             try {
                 ClusterMap map = learning.get();
-                if (map.hasReplicas() || refusal == null) {
+                if (map.hasReplicas()) {
                     return map;
                 }
             } catch (InterruptedException e) {
@@ -80,10 +75,7 @@ final class AllPartitionsFeed implements Feed {
                 if (!(e.getCause() instanceof FailureException failed)) {
                     throw new IllegalStateException(e.getCause());
                 }
-                boolean retries =
-                        endless
-                                && !feeds.nodes().isClosed()
-                                && !(refusal == null && feeds.options().failFast());
+                boolean retries = endless && !feeds.nodes().isClosed();
                 if (!closed && !(retries && failed.failure().isTransient())) {
                     throw failed.failure().toException();
                 }
@@ -97,17 +89,13 @@ final class AllPartitionsFeed implements Feed {
 
     @Override
     public boolean caughtUp() {
-        Feed feed = current;
-        return feed != null && feed.caughtUp();
+        return current.caughtUp();
     }
 
     @Override
     public void close() {
         closed = true;
-        Feed feed = current;
-        if (feed != null) {
-            feed.close();
-        }
+        current.close();
         CompletableFuture<ClusterMap> learning = awaited;
         if (learning != null) {
             learning.completeExceptionally(Feed.cancelled("closed"));

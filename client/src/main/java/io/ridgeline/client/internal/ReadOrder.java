@@ -41,13 +41,13 @@ final class ReadOrder {
     /// {@return whether [#takeDue] may find partitions that it has not found before}
     boolean hasChanged(ClusterMap map) {
         return !map.lineage().equals(reviewedMap.lineage())
-                || cursor.ends().count() != reviewedEnds;
+                || cursor.ends().partitions().size() != reviewedEnds;
     }
 
     /// {@return the partitions to begin now} Each is returned once.
     SortedSet<Integer> takeDue(ClusterMap map) {
         reviewedMap = map;
-        reviewedEnds = cursor.ends().count();
+        reviewedEnds = cursor.ends().partitions().size();
         // An end that arrives before any position was there before the reader: the map was old.
         cursor.ends().partitions().stream()
                 .filter(ended -> !cursor.knows(ended))

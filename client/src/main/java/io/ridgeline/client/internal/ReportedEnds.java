@@ -26,10 +26,6 @@ public final class ReportedEnds {
         return children.keySet();
     }
 
-    int count() {
-        return children.size();
-    }
-
     /// {@return the children whose parents have all been reported, with these parents} An only
     /// child comes from a merge, and so has two.
     public Lineage begun() {

@@ -27,6 +27,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Collects one page of the list of streams.
 ///
@@ -47,8 +48,48 @@ public final class StreamListing {
     /// Ends a page on slow storage before its client gives up.
     private static final long PAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private static final Pattern TOKEN =
-            Pattern.compile("([0-9]{1,9}):([0-9]{1,18})(?::([0-9]{1,9}))?");
+    /// The place at which a page begins.
+    ///
+    /// @param owner the partition whose streams are listed
+    /// @param searched that partition, or the ancestor of it that is being searched
+    /// @param sequence the next sequence to search
+    private record PageToken(PartitionId owner, PartitionId searched, long sequence) {
+        private static final Pattern FORMAT =
+                Pattern.compile("([0-9]{1,9}):([0-9]{1,18})(?::([0-9]{1,9}))?");
+
+        static PageToken parse(String text) {
+            Matcher token = FORMAT.matcher(text.isEmpty() ? "0:0" : text);
+            if (!token.matches()) {
+                throw new RefusedException(
+                        Refusal.invalid(
+                                "page_token",
+                                "is not that of a response; leave it empty for the first page"));
+            }
+            PartitionId owner = new PartitionId(Integer.parseInt(token.group(1)));
+            return new PageToken(
+                    owner,
+                    token.group(3) == null
+                            ? owner
+                            : new PartitionId(Integer.parseInt(token.group(3))),
+                    Long.parseLong(token.group(2)));
+        }
+
+        /// {@return whether earlier pages have finished a search}
+        boolean isAfter(Partition otherOwner, Partition otherSearched) {
+            return owner.equals(otherOwner.id()) && searched.compareTo(otherSearched.id()) > 0;
+        }
+
+        /// {@return the sequence at which a search begins}
+        long sequenceOf(Partition otherOwner, Partition otherSearched) {
+            return owner.equals(otherOwner.id()) && searched.equals(otherSearched.id())
+                    ? sequence
+                    : 0;
+        }
+
+        String text() {
+            return owner + ":" + sequence + (searched.equals(owner) ? "" : ":" + searched);
+        }
+    }
 
     private final ListStreamsRequest request;
     private final CallAccess access;
@@ -79,60 +120,53 @@ public final class StreamListing {
     /// @throws RefusedException if the token is not valid, or if this node cannot read its
     ///   partition
     public ListStreamsResponse read(PartitionTable partitions, Function<NodeId, String> addresses) {
-        Matcher token =
-                TOKEN.matcher(request.getPageToken().isEmpty() ? "0:0" : request.getPageToken());
-        if (!token.matches()) {
-            throw new RefusedException(
-                    Refusal.invalid(
-                            "page_token",
-                            "is not that of a response; leave it empty for the first page"));
-        }
-        int first = Integer.parseInt(token.group(1));
-        int firstSearched = token.group(3) == null ? first : Integer.parseInt(token.group(3));
-        Partition named = partitions.get(new PartitionId(first));
+        PageToken start = PageToken.parse(request.getPageToken());
+        Partition named = partitions.get(start.owner());
         if (named == null || !named.hasBegun()) {
-            throw new RefusedException(ReadRefusals.notBegun(new PartitionId(first)));
+            throw new RefusedException(ReadRefusals.notBegun(start.owner()));
         }
         boolean isFirst = true;
         for (Partition owner : partitions.all()) {
-            int number = owner.id().value();
-            if (number < first || hasHandedOver(owner, partitions)) {
+            if (owner.id().compareTo(start.owner()) < 0 || hasHandedOver(owner, partitions)) {
                 continue;
             }
             for (Partition searched : withAncestors(owner)) {
-                int searchedNumber = searched.id().value();
-                if (number == first && searchedNumber < firstSearched) {
+                if (start.isAfter(owner, searched)) {
                     continue;
                 }
-                boolean isReadable =
-                        owner.servesReads()
-                                && owner.published().readable()
-                                && searched.published().readable();
-                if (isFirst && !isReadable) {
-                    throw new RefusedException(
-                            owner.servesReads()
-                                    ? ReadRefusals.unreadable(owner.id())
-                                    : ReadRefusals.notReplica(
-                                            owner.id(), owner.replicas(), addresses));
+                Refusal obstacle = findObstacle(owner, searched, addresses);
+                if (isFirst && obstacle != null) {
+                    throw new RefusedException(obstacle);
                 }
-                long from =
-                        number == first && searchedNumber == firstSearched
-                                ? Long.parseLong(token.group(2))
-                                : 0;
+                // After an obstacle, the client asks another node for the next page.
                 OptionalLong next =
-                        isReadable ? search(partitions, owner, searched, from) : OptionalLong.of(0);
+                        obstacle == null
+                                ? search(
+                                        partitions,
+                                        owner,
+                                        searched,
+                                        start.sequenceOf(owner, searched))
+                                : OptionalLong.of(0);
                 if (next.isPresent()) {
                     return page.setNextPageToken(
-                                    number
-                                            + ":"
-                                            + next.getAsLong()
-                                            + (searched == owner ? "" : ":" + searchedNumber))
+                                    new PageToken(owner.id(), searched.id(), next.getAsLong())
+                                            .text())
                             .build();
                 }
                 isFirst = false;
             }
         }
         return page.build();
+    }
+
+    private static @Nullable Refusal findObstacle(
+            Partition owner, Partition searched, Function<NodeId, String> addresses) {
+        if (!owner.servesReads()) {
+            return ReadRefusals.notReplica(owner.id(), owner.replicas(), addresses);
+        }
+        return owner.published().readable() && searched.published().readable()
+                ? null
+                : ReadRefusals.unreadable(owner.id());
     }
 
     private static boolean hasHandedOver(Partition partition, PartitionTable partitions) {

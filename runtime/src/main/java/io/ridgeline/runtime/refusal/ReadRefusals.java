@@ -108,40 +108,31 @@ public final class ReadRefusals {
 
     /// {@return the error for a partition that is temporarily not readable}
     public static Refusal unreadable(PartitionId partition) {
-        return Refusal.of(
-                ErrorCode.NOT_READY,
-                "partition "
-                        + partition
-                        + " is not readable on this node now; try again, or ask another node",
-                Map.of("partition", partition.toString()));
+        return notReady(
+                partition,
+                "partition %s is not readable on this node now; try again, or ask another node");
     }
 
     /// {@return the error for a read that needs the children of a partition before they have begun}
     public static Refusal awaitingChildren(PartitionId parent) {
-        return Refusal.of(
-                ErrorCode.NOT_READY,
-                "partition %s has ended, and its children have not begun on this node; try again, or see 'ridgeline layout'"
-                        .formatted(parent),
-                Map.of("partition", parent.toString()));
+        return notReady(
+                parent,
+                "partition %s has ended, and its children have not begun on this node; try again, or see 'ridgeline layout'");
     }
 
     /// {@return the error for a child whose parents have not ended}
     public static Refusal planned(PartitionId child) {
-        return Refusal.of(
-                ErrorCode.NOT_READY,
-                "partition %s is planned, and has not begun on this node; try again, or see 'ridgeline layout'"
-                        .formatted(child),
-                Map.of("partition", child.toString()));
+        return notReady(
+                child,
+                "partition %s is planned, and has not begun on this node; try again, or see 'ridgeline layout'");
     }
 
     /// {@return the error for a position or page token in a partition that this node may not have
     /// heard of yet}
     public static Refusal notBegun(PartitionId partition) {
-        return Refusal.of(
-                ErrorCode.NOT_READY,
-                "the request names partition %s, which this node does not know; after a split or merge, try again or ask another node, and otherwise check its position or page token"
-                        .formatted(partition),
-                Map.of("partition", partition.toString()));
+        return notReady(
+                partition,
+                "the request names partition %s, which this node does not know; after a split or merge, try again or ask another node, and otherwise check its position or page token");
     }
 
     /// {@return the error for a position beyond the end of its partition}
@@ -225,11 +216,9 @@ public final class ReadRefusals {
 
     /// {@return the error for a partition whose restore is not finished}
     public static Refusal restoring(PartitionId partition) {
-        return Refusal.of(
-                ErrorCode.NOT_READY,
-                "partition %s is being restored; wait for 'ridgeline restore', or repeat it"
-                        .formatted(partition),
-                Map.of("partition", partition.toString()));
+        return notReady(
+                partition,
+                "partition %s is being restored; wait for 'ridgeline restore', or repeat it");
     }
 
     /// {@return the error for a position of the original cluster whose event was not restored}
@@ -255,5 +244,13 @@ public final class ReadRefusals {
                         ? ErrorCode.DAMAGED
                         : ErrorCode.NOT_READY,
                 String.valueOf(failure.getMessage()));
+    }
+
+    /// @param message has a placeholder for the partition
+    private static Refusal notReady(PartitionId partition, String message) {
+        return Refusal.of(
+                ErrorCode.NOT_READY,
+                message.formatted(partition),
+                Map.of("partition", partition.toString()));
     }
 }

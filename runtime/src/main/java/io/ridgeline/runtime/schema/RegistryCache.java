@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// This node's copy of the registry. Thread-safe; no method blocks.
 ///
-/// One thread loads it, and all who wait share the next load.
+/// One thread loads it. Concurrent requests for a refresh share one load.
 final class RegistryCache implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(RegistryCache.class);
     private static final long POLL_MILLIS = 500;

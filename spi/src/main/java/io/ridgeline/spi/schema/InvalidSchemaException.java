@@ -1,6 +1,6 @@
 package io.ridgeline.spi.schema;
 
-/// A definition is not a valid schema. The user who registers it sees the message.
+/// Thrown if a definition is not a valid schema. The message is shown to the user.
 public final class InvalidSchemaException extends RuntimeException {
     /// Creates the exception.
     ///
