@@ -14,10 +14,10 @@
 
   <properties>
     <!-- Longer runs: ./mvnw -pl integration-tests verify -Dit.test=KillIT -Dit.kill.rounds=500 -->
-    <it.kill.rounds>10</it.kill.rounds>
-    <it.subscription.readers>100</it.subscription.readers>
+    <it.kill.rounds>6</it.kill.rounds>
+    <it.subscription.readers>40</it.subscription.readers>
     <it.connections>10000</it.connections>
-    <it.restart.events>1000000</it.restart.events>
+    <it.restart.events>300000</it.restart.events>
     <it.chaos.runs>1</it.chaos.runs>
     <it.chaos.seconds>30</it.chaos.seconds>
     <it.chaos.nodes>5</it.chaos.nodes>
@@ -295,6 +295,8 @@
         <it.forks>1</it.forks>
         <test.jit/>
         <it.kill.rounds>30</it.kill.rounds>
+        <it.subscription.readers>100</it.subscription.readers>
+        <it.restart.events>1000000</it.restart.events>
       </properties>
     </profile>
   </profiles>

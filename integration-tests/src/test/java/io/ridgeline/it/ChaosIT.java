@@ -36,6 +36,7 @@ class ChaosIT {
 
     /// One node stores its data in PostgreSQL, and the other two in files.
     @Test
+    @Tag("long")
     void differentStoragesKeepTheirPromisesDespiteFaults() throws Exception {
         run("mixed", 3, TestEnvironment.setting("it.chaos.mixed.seconds", 20), true);
     }

@@ -195,6 +195,7 @@ class SpreadClusterIT {
     }
 
     @Test
+    @Tag("long")
     void aSubscriptionToAllEventsSurvivesFailuresOfItsNodes() {
         try (LocalCluster cluster = LocalCluster.of(folder, 4).start()) {
             cluster.logOnFailure(() -> {
