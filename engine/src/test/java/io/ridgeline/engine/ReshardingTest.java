@@ -60,11 +60,35 @@ class ReshardingTest {
             assertThat(CHILDREN).allMatch(child -> status(node, child).fenced());
 
             assertThat(rejoin(node, PARENT)).isEqualTo(new CommandResult.Done());
+            if (node == a) {
+                assertAppends(a, PARENT, 3);
+            }
             assertThat(CHILDREN)
                     .allMatch(child -> rejoin(node, child) instanceof CommandResult.Done);
         }
 
-        assertAppends(a, CHILD, 3);
+        assertAppends(a, CHILD, 4);
+        cluster.assertReplicasEqual();
+    }
+
+    @Test
+    void aMergeIsRepeatedIfOnlyItsSecondParentHasLostItsEnd() {
+        split();
+        cluster.isolate("c");
+        PartitionId merged = new PartitionId(3);
+        PartitionId second = CHILDREN.getLast();
+        change(2, SPLIT.merging(CHILDREN.getFirst(), second, merged));
+        assertAppends(a, merged, 1);
+        recover(c, second);
+
+        cluster.heal();
+        cluster.run(10 * SECOND);
+        for (Node node : List.of(a, b)) {
+            assertThat(rejoin(node, second)).isEqualTo(new CommandResult.Done());
+            assertThat(rejoin(node, merged)).isEqualTo(new CommandResult.Done());
+        }
+
+        assertAppends(a, merged, 1);
         cluster.assertReplicasEqual();
     }
 
@@ -111,12 +135,17 @@ class ReshardingTest {
     }
 
     private void split() {
-        cluster.partitions.addAll(CHILDREN);
+        change(1, SPLIT);
+    }
+
+    private void change(long layoutVersion, Lineage lineage) {
+        cluster.partitions.clear();
+        cluster.partitions.addAll(lineage.partitions());
         SortedMap<PartitionId, List<NodeId>> placements = new TreeMap<>();
         cluster.partitions.forEach(
                 each -> placements.put(each, List.copyOf(cluster.nodes.keySet())));
         for (Node node : cluster.nodes.values()) {
-            node.shard().onLayout(1, placements, SPLIT, cluster.now);
+            node.shard().onLayout(layoutVersion, placements, lineage, cluster.now);
             node.turn();
         }
         cluster.run(10 * SECOND);

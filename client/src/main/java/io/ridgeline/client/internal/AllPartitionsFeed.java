@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// A feed of all partitions. Begins with a single call, and splits it over several nodes once a
+/// A feed of all partitions. Begins with a single call, and spreads it over several nodes once a
 /// node says that it does not hold everything.
 final class AllPartitionsFeed implements Feed {
     private final FeedFactory feeds;
@@ -24,7 +24,7 @@ final class AllPartitionsFeed implements Feed {
         ClusterMap map = feeds.nodes().map();
         current =
                 map.needsSeveralNodes()
-                        ? split(map)
+                        ? spread(map)
                         : feeds.fromSingleNode(
                                 NodeSelector.any(feeds.nodes(), true), request, endless);
     }
@@ -43,7 +43,7 @@ final class AllPartitionsFeed implements Feed {
                 if (map == null) {
                     return null;
                 }
-                current = split(map);
+                current = spread(map);
             }
             if (closed) {
                 current.close();
@@ -51,7 +51,7 @@ final class AllPartitionsFeed implements Feed {
         }
     }
 
-    private Feed split(ClusterMap map) {
+    private Feed spread(ClusterMap map) {
         return new MultiNodeFeed(feeds, map, cursor, request, endless);
     }
 

@@ -187,7 +187,7 @@ public final class Ancestry {
 
     /// {@return the history of the last recovery that an ancestor had before its end; 0 if none had
     /// one} A log of a lower history continues an end that this recovery has given up (E13).
-    public int firstHistory() {
+    public int lowestValidHistory() {
         int history = 0;
         for (Ancestor ancestor : ancestors) {
             EndEntry end = ancestor.log.endEntry();

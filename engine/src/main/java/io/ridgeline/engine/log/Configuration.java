@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Only in a restored partition: 16 bytes of restore id, a zigzag sequence, varint number of
 /// ancestors, each 16 bytes of cluster id, a varint history and a zigzag sequence; a flag.
 ///
-/// From log version 5 on, a flag and, if it is set, a [EndEntry] follow the number of parents.
+/// From log version 5 on, a flag and, if it is set, an [EndEntry] follow the number of parents.
 ///
 /// The log version is there twice, because the first release refuses other numbers than 1 in the
 /// first place only. If it read a newer configuration, its next one would lack what it does not

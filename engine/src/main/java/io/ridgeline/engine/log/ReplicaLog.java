@@ -361,6 +361,12 @@ public final class ReplicaLog {
                 : null;
     }
 
+    /// {@return whether this is the log of a child that a recovery of an ancestor has given up}
+    /// (E13)
+    public boolean isGivenUp() {
+        return history() < ancestry.lowestValidHistory();
+    }
+
     /// {@return whether this is the empty log of a child}
     public boolean isEmptyChild() {
         return lastIndex == 0 && !context.lineage().parentsOf(partition).isEmpty();
@@ -379,8 +385,13 @@ public final class ReplicaLog {
     /// @param parents the confirmed end entries of all parents, in the order of the lineage
     /// @return whether it was written
     public boolean bootstrap(List<EndEntry> parents) {
-        Configuration first = parents.getFirst().children().get(partition);
-        int history = parents.stream().mapToInt(EndEntry::history).max().orElseThrow();
+        // After a recovery, the older end may name logs that were given up (E13).
+        EndEntry newest =
+                parents.stream()
+                        .reduce((one, other) -> other.history() > one.history() ? other : one)
+                        .orElseThrow();
+        Configuration first = newest.children().get(partition);
+        int history = newest.history();
         if (first == null || !first.names(self, storageId) || history < history()) {
             return false;
         }
@@ -693,7 +704,9 @@ public final class ReplicaLog {
             if (e.kind() != StorageException.Kind.DAMAGED) {
                 throw e;
             }
-            repair.search();
+            if (repair.isWhole()) {
+                repair.search();
+            }
             return false;
         }
     }
@@ -764,8 +777,15 @@ public final class ReplicaLog {
     /// Enters the history that the last fork in this log has begun. The fork must be durable (F2).
     public void enterForkedHistory() {
         List<Fork> forks = forks();
-        if (!forks.isEmpty() && forks.getLast().newHistory() > hard.history()) {
-            saveHardState(new HardState(promised, hard.promisedTo(), forks.getLast().newHistory()));
+        if (!forks.isEmpty()) {
+            enterHistoryOf(forks.getLast());
+        }
+    }
+
+    /// Enters the history that a fork has begun. The fork must be durable (F2).
+    public void enterHistoryOf(Fork fork) {
+        if (fork.newHistory() > hard.history()) {
+            saveHardState(new HardState(promised, hard.promisedTo(), fork.newHistory()));
         }
     }
 

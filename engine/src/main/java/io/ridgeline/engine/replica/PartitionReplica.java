@@ -254,9 +254,9 @@ public final class PartitionReplica {
         return true;
     }
 
-    /// Gives up this child if a recovery has given up the end of an ancestor (E13).
-    void followAncestorHistory() {
-        int history = log.ancestry().firstHistory();
+    /// After a recovery of an ancestor, an empty child joins its history, and an older log is
+    /// fenced (E13).
+    void onAncestorRecovered(int history) {
         if (history > highestHistory()) {
             if (!joinHistory(history)) {
                 fence(history);
@@ -524,9 +524,7 @@ public final class PartitionReplica {
         } else if (!log.last().equals(command.expectedLast())) {
             return new CommandResult.Refused(
                     "the log has changed since its export; export it again");
-        } else if (!leadership.isLed() && log.history() >= log.ancestry().firstHistory()) {
-            // A child that was given up with the end of its parent has no coordinator to wait for
-            // (E13).
+        } else if (!leadership.isLed() && !log.isGivenUp()) {
             return new CommandResult.Refused(
                     host.lineage().parentsOf(host.partition()).isEmpty()
                             ? "the recovered partition has no coordinator, so this may be its last copy; start the other replicas first"

@@ -48,7 +48,9 @@ final class Recovery {
     private long nonce;
     private long decideAt;
     private long pollAt;
-    private boolean isWritten;
+
+    /// The fork once it is appended, until it is durable.
+    private @Nullable Fork written;
 
     Recovery(PartitionReplica replica) {
         this.replica = replica;
@@ -91,14 +93,14 @@ final class Recovery {
     }
 
     void onPollAnswer(Incarnation sender, PollAnswer answer) {
-        if (command != null && !isWritten && answer.nonce() == nonce) {
+        if (command != null && written == null && answer.nonce() == nonce) {
             answered.put(sender.node(), answer.header().storageId());
         }
     }
 
     void onTimer(long nowNanos) {
         AdminCommand.Recover recover = command;
-        if (recover == null || isWritten) {
+        if (recover == null || written != null) {
             return;
         }
         if (log.memberships().holdsTakeover((node, id) -> id.equals(answered.get(node)) ? 0 : -1)
@@ -151,7 +153,7 @@ final class Recovery {
             answer(new CommandResult.Done());
         } else {
             replica.stop(new Stopped(replica, "being recovered"), Cause.PARTITION_STOPPED);
-            isWritten = true;
+            written = fork;
             long epoch =
                     Math.max(replica.leadership.heardEpoch(), log.promised())
                             + host.random().nextLong(EPOCH_STEP, 2 * EPOCH_STEP);
@@ -177,13 +179,14 @@ final class Recovery {
 
     /// A sync has succeeded while the replica is stopped.
     void onSynced(boolean whole) {
-        if (!isWritten) {
+        Fork fork = written;
+        if (fork == null) {
             return;
         }
         log.onSynced(whole);
         if (!log.awaitsSync()) {
-            log.enterForkedHistory();
-            host.record(new EngineEvent.Recovered(host.partition(), log.forks().getLast()));
+            log.enterHistoryOf(fork);
+            host.record(new EngineEvent.Recovered(host.partition(), fork));
             answer(new CommandResult.Done());
             replica.become(new Follower(replica));
         }
@@ -191,13 +194,16 @@ final class Recovery {
 
     /// The replica stops for another reason.
     void onHalted(String reason) {
-        answer(isWritten ? new CommandResult.Unknown(reason) : new CommandResult.Refused(reason));
+        answer(
+                written != null
+                        ? new CommandResult.Unknown(reason)
+                        : new CommandResult.Refused(reason));
     }
 
     private void answer(CommandResult result) {
         AdminCommand.Recover recover = command;
         command = null;
-        isWritten = false;
+        written = null;
         if (recover != null) {
             recover.reply().accept(result);
         }

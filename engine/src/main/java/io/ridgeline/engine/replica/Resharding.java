@@ -183,6 +183,7 @@ public final class Resharding {
 
     private void review(PartitionId partition) {
         List<PartitionId> parents = lineage.parentsOf(partition);
+        host.call(partition, this::reviewHistory);
         ReplicaLog log = runningLog(partition);
         if (log != null && log.confirmedEnd() == null && !lineage.childrenOf(partition).isEmpty()) {
             openParents.add(partition);
@@ -190,10 +191,7 @@ public final class Resharding {
         if (parents.isEmpty()) {
             return;
         }
-        if (log != null) {
-            host.call(partition, PartitionReplica::followAncestorHistory);
-            noteHistory(partition, log.history());
-        }
+
         List<EndEntry> ends =
                 parents.stream()
                         .flatMap(parent -> Stream.ofNullable(confirmedEndEntry(parent)))
@@ -212,6 +210,16 @@ public final class Resharding {
         }
         if (log.ancestry().isComplete() ? complete.add(partition) : complete.remove(partition)) {
             host.call(partition, PartitionReplica::onAncestryChanged);
+        }
+    }
+
+    /// A child that a recovery has given up owns no slots (E13).
+    private void reviewHistory(PartitionReplica replica) {
+        int lowest = replica.log.ancestry().lowestValidHistory();
+        noteHistory(replica.partition(), Math.max(lowest, replica.log.history()));
+        if (replica.log.isGivenUp()) {
+            begun.remove(replica.partition());
+            replica.onAncestorRecovered(lowest);
         }
     }
 

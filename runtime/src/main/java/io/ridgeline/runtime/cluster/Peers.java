@@ -16,6 +16,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -61,6 +64,16 @@ public final class Peers {
     private @Nullable ConfigurationException rejection;
     private Consumer<ConfigurationException> onRejected = reason -> {};
     private LongConsumer onStartHeard = startedAt -> {};
+
+    /// Has one thread at most, and only while there is work.
+    private final Executor startActions =
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    1,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(),
+                    Thread.ofPlatform().daemon().name("ridgeline-peer-start").factory());
 
     /// @param own the hello of this node until [#setRecord] is called
     /// @param configured the founding facts in the configuration of this node
@@ -199,15 +212,8 @@ public final class Peers {
             action = startedAt > own.run().startedAt() ? onStartHeard : null;
         }
         if (action != null) {
-            announceStart(action, startedAt);
+            startActions.execute(() -> action.accept(startedAt));
         }
-    }
-
-    private static void announceStart(LongConsumer action, long startedAt) {
-        Thread.ofPlatform()
-                .daemon()
-                .name("ridgeline-peer-start")
-                .start(() -> action.accept(startedAt));
     }
 
     /// Handles the hello of a peer.
@@ -262,7 +268,7 @@ public final class Peers {
             latestStarts.merge(from, hello.run().startedAt(), Math::max);
             compare(from, hello);
         }
-        announceStart(action, hello.run().startedAt());
+        startActions.execute(() -> action.accept(hello.run().startedAt()));
         checkRejected();
     }
 

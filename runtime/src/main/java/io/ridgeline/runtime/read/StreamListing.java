@@ -75,7 +75,7 @@ public final class StreamListing {
         }
 
         /// {@return whether earlier pages have finished a search}
-        boolean isAfter(Partition otherOwner, Partition otherSearched) {
+        boolean hasFinished(Partition otherOwner, Partition otherSearched) {
             return owner.equals(otherOwner.id()) && searched.compareTo(otherSearched.id()) > 0;
         }
 
@@ -131,7 +131,7 @@ public final class StreamListing {
                 continue;
             }
             for (Partition searched : withAncestors(owner)) {
-                if (start.isAfter(owner, searched)) {
+                if (start.hasFinished(owner, searched)) {
                     continue;
                 }
                 Refusal obstacle = findObstacle(owner, searched, addresses);

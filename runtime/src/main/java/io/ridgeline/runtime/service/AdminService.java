@@ -94,7 +94,8 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     private final BackupCalls backups;
     private final BlockingCalls verifications = new BlockingCalls("verifications", 4);
     private final BlockingCalls queries = new BlockingCalls("monitoring queries", 64);
-    private final BlockingCalls layoutCalls = new BlockingCalls("calls about the layout", 64);
+    private final BlockingCalls exports = new BlockingCalls("exports of replicas", 4);
+    private final BlockingCalls layoutChanges = new BlockingCalls("changes of the layout", 16);
     private final BlockingCalls streamListings = new BlockingCalls("searches for streams", 2);
 
     AdminService(Node node, AccessControl access, MonitoringCalls monitoring, AuditLog audit) {
@@ -236,15 +237,14 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void exportReplica(
             ExportReplicaRequest request, StreamObserver<ExportReplicaResponse> observer) {
-        try {
-            CallAccess.current().requireAllEvents("ExportReplica");
-            ReplicaExport.start(
-                    commands().ownReplica(request.getPartition(), request.getNode()),
-                    request.getFromSequence(),
-                    observer);
-        } catch (RefusedException e) {
-            observer.onError(e.refusal().toException());
-        }
+        exports.answer(
+                observer,
+                () -> {
+                    CallAccess.current().requireAllEvents("ExportReplica");
+                    return ReplicaExport.read(
+                            commands().ownReplica(request.getPartition(), request.getNode()),
+                            request.getFromSequence());
+                });
     }
 
     @Override
@@ -266,33 +266,30 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void getLayout(GetLayoutRequest request, StreamObserver<Layout> observer) {
-        answerAboutLayout(LayoutService::describe, observer);
+        queries.answer(observer, () -> withLayouts(LayoutService::describe));
     }
 
     @Override
     public void changeLayout(
             ChangeLayoutRequest request, StreamObserver<ChangeLayoutResponse> observer) {
-        answerAboutLayout(layouts -> layouts.change(request), audit.begin(request, observer));
+        layoutChanges.answer(
+                audit.begin(request, observer),
+                () -> withLayouts(layouts -> layouts.change(request)));
     }
 
-    private <R> void answerAboutLayout(
-            Function<LayoutService, R> call, StreamObserver<R> observer) {
-        layoutCalls.answer(
-                observer,
-                () -> {
-                    if (node.isStopping()) {
-                        throw new RefusedException(Refusal.stopping());
-                    }
-                    try {
-                        return call.apply(running().layouts());
-                    } catch (StorageException e) {
-                        throw new RefusedException(
-                                Refusal.of(
-                                        ErrorCode.INDETERMINATE,
-                                        "this node cannot read or save the layout (%s): repeat the command"
-                                                .formatted(e.getMessage())));
-                    }
-                });
+    private <R> R withLayouts(Function<LayoutService, R> call) {
+        if (node.isStopping()) {
+            throw new RefusedException(Refusal.stopping());
+        }
+        try {
+            return call.apply(running().layouts());
+        } catch (StorageException e) {
+            throw new RefusedException(
+                    Refusal.of(
+                            ErrorCode.INDETERMINATE,
+                            "this node cannot read or save the layout (%s): repeat the command"
+                                    .formatted(e.getMessage())));
+        }
     }
 
     @Override

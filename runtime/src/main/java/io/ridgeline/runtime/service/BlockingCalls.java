@@ -39,6 +39,7 @@ final class BlockingCalls {
             return;
         }
 
+        // The storage must not be called from a virtual thread (decision 20).
         Thread.ofPlatform()
                 .daemon()
                 .name("ridgeline-admin")

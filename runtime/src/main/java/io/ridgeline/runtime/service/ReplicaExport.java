@@ -1,7 +1,6 @@
 package io.ridgeline.runtime.service;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.grpc.stub.StreamObserver;
 import io.ridgeline.api.v1.ExportReplicaResponse;
 import io.ridgeline.engine.CommandResult;
 import io.ridgeline.engine.PartitionStatus;
@@ -19,8 +18,7 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeUnit;
 
 /// Reads a page of the events of a fenced replica.
 ///
@@ -29,34 +27,21 @@ final class ReplicaExport {
     /// Small, because the client looks up all events of a page at once.
     private static final int PAGE_BYTES = 16 << 10;
 
+    private static final int STATUS_TIMEOUT_SECONDS = 10;
+
     private ReplicaExport() {}
 
-    /// Answers a call on another thread, since it reads from the disk.
-    static void start(
-            Partition partition,
-            long fromSequence,
-            StreamObserver<ExportReplicaResponse> observer) {
-        CompletableFuture<?> _ =
+    /// {@return the page} Blocks on the shard and on the disk.
+    ///
+    /// @throws RefusedException if the replica is not fenced, or cannot be read
+    static ExportReplicaResponse read(Partition partition, long fromSequence) {
+        PartitionStatus status =
                 partition
                         .loop()
                         .status()
-                        .thenApplyAsync(
-                                all -> read(partition, all.get(partition.id()), fromSequence),
-                                Thread.ofPlatform().daemon().name("ridgeline-export")::start)
-                        .whenComplete((page, failure) -> {
-                            if (failure == null) {
-                                observer.onNext(page);
-                                observer.onCompleted();
-                            } else if (failure.getCause() instanceof RefusedException refused) {
-                                observer.onError(refused.refusal().toException());
-                            } else {
-                                observer.onError(failure);
-                            }
-                        });
-    }
-
-    private static ExportReplicaResponse read(
-            Partition partition, @Nullable PartitionStatus status, long fromSequence) {
+                        .thenApply(all -> all.get(partition.id()))
+                        .completeOnTimeout(null, STATUS_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .join();
         if (status == null || !status.fenced()) {
             throw refused(partition, "the replica on this node is not fenced; see the status");
         }
