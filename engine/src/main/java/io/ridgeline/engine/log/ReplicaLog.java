@@ -231,12 +231,16 @@ public final class ReplicaLog {
             check(entry);
             append(entry);
         }
+        confirmProvenConfiguration();
+        return Applied.HELD;
+    }
+
+    /// A configuration follows only a confirmed one, so it proves that the one before it is
+    /// confirmed, even after all nodes have lost power.
+    private void confirmProvenConfiguration() {
         if (memberships.proven() > watermark.index()) {
-            // A configuration follows only a confirmed one, so it proves that the one before it is
-            // confirmed, even after all nodes have lost power.
             confirm(memberships.proven());
         }
-        return Applied.HELD;
     }
 
     private void prefetch(List<Entry> entries) {
@@ -441,6 +445,7 @@ public final class ReplicaLog {
             awaitSync();
             if (entry.kind() == EntryKind.CONFIGURATION) {
                 reviewConfigurations();
+                confirmProvenConfiguration();
             }
         }
         return restored;

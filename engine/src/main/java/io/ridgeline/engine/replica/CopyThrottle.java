@@ -27,8 +27,9 @@ public final class CopyThrottle {
     ///
     /// @return the time at which its replica may request the next one
     long charge(long bytes, long requestedAt, long nowNanos) {
-        // Waits that overlap count once.
-        long waited = Math.min(nowNanos - Math.max(requestedAt, lastPageAt), WAIT_NANOS_MAX);
+        // Waits that overlap count once. The time of the request is arbitrary if an earlier process
+        // has sent it.
+        long waited = Math.clamp(nowNanos - Math.max(requestedAt, lastPageAt), 0, WAIT_NANOS_MAX);
         lastPageAt = nowNanos;
         long cost =
                 Math.max(bytes * 1_000_000_000 / bytesPerSecondMax, (1 + PAUSE_PER_WAIT) * waited);

@@ -29,4 +29,10 @@ class CopyThrottleTest {
     void aStallCausesNoLongPause() {
         assertThat(throttle.charge(1, 0, 60_000 * MILLI)).isEqualTo(60_900 * MILLI);
     }
+
+    @Test
+    void aPageForAnEarlierProcessCausesNoLongPause() {
+        long now = -60_000 * MILLI;
+        assertThat(throttle.charge(1_000, 0, now)).isEqualTo(now + MILLI);
+    }
 }
