@@ -2,6 +2,8 @@ package io.ridgeline.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.api.v1.GetStatusResponse;
+import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RecoveryPlan;
@@ -82,13 +84,16 @@ class SplitRecoveryIT {
         }
     }
 
-    private void splitWithoutTheThirdNode(LocalCluster cluster, RidgelineClient client) {
+    private static void splitWithoutTheThirdNode(LocalCluster cluster, RidgelineClient client) {
         client.append(STREAM).event("BeforeSplit", "{}").send();
-        AWAIT.until(() ->
-                client.operations().layout().settled()
-                        && cluster.status(3).getPartitions(0).getWatermark() == 0);
+        // The first start of the system partition needs all nodes.
+        AWAIT.untilAsserted(() -> {
+            GetStatusResponse status = cluster.status(3);
+            assertThat(status.getSystemPartition().getLog().getVoter()).isTrue();
+            assertThat(status.getPartitions(0).getWatermark()).isZero();
+        });
         cluster.kill(3);
-        new Cli(folder, cluster.node(1).port()).lines("partition", "split", "0");
+        client.operations().changeLayout(LayoutChange.split(0));
         AWAIT.until(() ->
                 client.append(STREAM + "-probe").event("Probed", "{}").send().partition() > 0);
         client.append(STREAM).event("InChild", "{}").send();
