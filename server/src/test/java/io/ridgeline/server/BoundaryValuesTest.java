@@ -359,7 +359,8 @@ class BoundaryValuesTest {
                                 .getStreamsCount());
         outcomes(
                 1,
-                number -> number >= 0 && number <= 2 ? "1" : "INVALID_REQUEST",
+                // Long timeouts are shortened.
+                _ -> "1",
                 number ->
                         store.append(
                                         Requests.append(stream).toBuilder()
