@@ -24,6 +24,8 @@ public final class ConnectionSecurity {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final CallOptions.Key<String> TOKEN = CallOptions.Key.create("token");
+
     private final @Nullable SslContext tls;
     private final @Nullable Supplier<String> token;
 
@@ -82,6 +84,16 @@ public final class ConnectionSecurity {
         return tls == null ? channel.usePlaintext() : channel.sslContext(tls);
     }
 
+    /// {@return the token for a request that is sent now; null if the client has none}
+    @Nullable String token() {
+        return token == null ? null : token.get();
+    }
+
+    /// {@return the options of a call that sends a result of [#token]}
+    static CallOptions withToken(CallOptions options, @Nullable String given) {
+        return given == null ? options : options.withOption(TOKEN, given);
+    }
+
     private static final class TokenInterceptor implements ClientInterceptor {
         private final Supplier<String> token;
 
@@ -95,7 +107,8 @@ public final class ConnectionSecurity {
             return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
                 @Override
                 public void start(Listener<R> listener, Metadata headers) {
-                    headers.put(AUTHORIZATION, "Bearer " + token.get());
+                    String given = options.getOption(TOKEN);
+                    headers.put(AUTHORIZATION, "Bearer " + (given == null ? token.get() : given));
                     super.start(listener, headers);
                 }
             };

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One call of a feed. Queues the messages that arrive, and requests more only when they are taken.
 /// The callbacks run on the client's event loop.
-final class FeedCall extends ClientCall.Listener<List<byte[]>> {
+final class FeedCall extends ClientCall.Listener<List<byte[]>> implements FeedAttempt {
     private static final int AHEAD_MESSAGES = 6;
     private static final int MORE_MESSAGES = AHEAD_MESSAGES / 2;
 
@@ -57,8 +57,13 @@ final class FeedCall extends ClientCall.Listener<List<byte[]>> {
         }
     }
 
-    /// Cancels the call. [#take] returns its end.
-    synchronized void cancel() {
+    @Override
+    public Node node() {
+        return node;
+    }
+
+    @Override
+    public synchronized void cancel() {
         cancelled = true;
         reporter.stop();
         try {
@@ -70,7 +75,8 @@ final class FeedCall extends ClientCall.Listener<List<byte[]>> {
     }
 
     /// {@return a message or [Ended]; null after the timeout}
-    @Nullable Object take(long timeoutNanos) throws InterruptedException {
+    @Override
+    public @Nullable Object take(long timeoutNanos) throws InterruptedException {
         return taken(arrived.poll(timeoutNanos, TimeUnit.NANOSECONDS));
     }
 

@@ -83,6 +83,7 @@ public record FeedFactory(
     }
 
     Feed fromSingleNode(NodeSelector selector, Feed.Request request, boolean endless) {
-        return new SingleNodeFeed(nodes, options, selector, request, endless);
+        return new SingleNodeFeed(
+                nodes, options, unaryCalls.shortReads(), selector, request, endless);
     }
 }

@@ -22,6 +22,11 @@ final class GrpcMethods {
                             BytesMarshaller.INSTANCE, BytesMarshaller.INSTANCE)
                     .build();
 
+    static final MethodDescriptor<List<byte[]>, List<ShortReadResults.Result>> SHORT_READS =
+            EventStoreGrpc.getShortReadsMethod().toBuilder(
+                            BytesMarshaller.INSTANCE, ShortReadResults.MARSHALLER)
+                    .build();
+
     private GrpcMethods() {}
 
     /// {@return the method for a read or subscription request}

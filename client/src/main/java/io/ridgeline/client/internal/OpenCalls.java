@@ -12,6 +12,7 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ public final class OpenCalls implements ClientInterceptor {
     private final Runnable onWaiting;
     private final AtomicBoolean heard = new AtomicBoolean();
     private final AtomicBoolean requested = new AtomicBoolean();
-    private volatile BooleanSupplier pipelineWaits = () -> false;
+    private final List<BooleanSupplier> pipelines = new CopyOnWriteArrayList<>();
 
     /// @param onWaiting called for each new request
     public OpenCalls(Runnable onWaiting) {
@@ -43,9 +44,9 @@ public final class OpenCalls implements ClientInterceptor {
                 : new Call<>(call, method.getType().clientSendsOneMessage());
     }
 
-    /// Sets the test for unanswered requests in the call that stays open between requests.
-    void setPipeline(BooleanSupplier waits) {
-        pipelineWaits = waits;
+    /// Adds the test for unanswered requests in a call that stays open between requests.
+    void addPipeline(BooleanSupplier waits) {
+        pipelines.add(waits);
     }
 
     /// Notes a new request.
@@ -58,7 +59,8 @@ public final class OpenCalls implements ClientInterceptor {
 
     /// {@return whether some call waits for the node} Called on the event loop.
     boolean isWaiting() {
-        return pipelineWaits.getAsBoolean() || calls.stream().anyMatch(call -> call.waitsWhileOpen);
+        return pipelines.stream().anyMatch(BooleanSupplier::getAsBoolean)
+                || calls.stream().anyMatch(call -> call.waitsWhileOpen);
     }
 
     /// {@return whether the node has sent a message since the last call of this method}

@@ -1,5 +1,6 @@
 package io.ridgeline.client.internal;
 
+import com.google.protobuf.Message;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import java.util.TreeSet;
@@ -8,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A feed that reads from one node at a time. After a lost connection, it asks another node, or the
-/// same one again, for the remaining messages.
+/// same one again, for the remaining messages. A read begins on the shared call, and gets a call of
+/// its own if it turns out to be long.
 final class SingleNodeFeed implements Feed {
     private final Nodes nodes;
     private final ClientOptions options;
@@ -16,7 +18,11 @@ final class SingleNodeFeed implements Feed {
     private final Request request;
     private final boolean endless;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile @Nullable FeedCall call;
+    private volatile @Nullable FeedAttempt call;
+
+    /// Null once the feed needs a call of its own.
+    private @Nullable ShortReads shortReads;
+
     private boolean everAnswered;
     private @Nullable Failure lastFailure;
     private int failures;
@@ -27,11 +33,13 @@ final class SingleNodeFeed implements Feed {
     SingleNodeFeed(
             Nodes nodes,
             ClientOptions options,
+            ShortReads shortReads,
             NodeSelector selector,
             Request request,
             boolean endless) {
         this.nodes = nodes;
         this.options = options;
+        this.shortReads = shortReads;
         this.selector = selector;
         this.request = request;
         this.endless = endless;
@@ -45,7 +53,7 @@ final class SingleNodeFeed implements Feed {
                     close();
                     throw Feed.cancelled("the client was closed");
                 }
-                FeedCall current = call;
+                FeedAttempt current = call;
                 if (current == null) {
                     start();
                     continue;
@@ -63,7 +71,13 @@ final class SingleNodeFeed implements Feed {
                     if (ended.status().isOk() && !endless) {
                         return null;
                     }
-                    onEnd(current.node, ended);
+                    onFailed(current.node(), Failure.of(ended.status(), ended.trailers(), false));
+                } else if (taken instanceof ShortReadAnswer.Failed failed) {
+                    call = null;
+                    onFailed(current.node(), failed.failure());
+                } else if (taken instanceof ShortReadAnswer.NotShared) {
+                    call = null;
+                    shortReads = null;
                 } else if (closed.getCount() > 0) {
                     throw giveUp();
                 }
@@ -107,20 +121,24 @@ final class SingleNodeFeed implements Feed {
             pause(nodes.nanosUntilUsable(now));
             return;
         }
-        FeedCall started =
-                new FeedCall(node, request.of(new TreeSet<>()), request::handled, any -> {});
+        Message message = request.of(new TreeSet<>());
+        PendingRead shared = shortReads == null ? null : shortReads.send(node, message, 0);
+        if (shared != null) {
+            call = new SharedFeedAttempt(node, shared);
+            return;
+        }
+        FeedCall started = new FeedCall(node, message, request::handled, any -> {});
         call = started;
         if (closed.getCount() > 0) {
             started.start();
         }
     }
 
-    private void onEnd(Node node, FeedCall.Ended ended) throws InterruptedException {
+    private void onFailed(Node node, Failure reported) throws InterruptedException {
         if (closed.getCount() == 0) {
             return;
         }
-        Failure failure =
-                UnaryCalls.notHappened(Failure.of(ended.status(), ended.trailers(), false), node);
+        Failure failure = UnaryCalls.notHappened(reported, node);
         long now = System.nanoTime();
         if (failure.code() == ErrorCode.UNAVAILABLE) {
             node.failed(now, !everAnswered, failure.message());
@@ -160,7 +178,7 @@ final class SingleNodeFeed implements Feed {
     @Override
     public void close() {
         closed.countDown();
-        FeedCall current = call;
+        FeedAttempt current = call;
         if (current != null) {
             current.cancel();
         }

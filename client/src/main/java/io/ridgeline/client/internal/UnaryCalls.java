@@ -16,6 +16,7 @@ import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
+import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,11 +39,17 @@ public final class UnaryCalls {
     private final EventLoop loop;
     private final Nodes nodes;
     private final ClientOptions options;
+    private final ShortReads shortReads;
 
     public UnaryCalls(EventLoop loop, Nodes nodes, ClientOptions options) {
         this.loop = loop;
         this.nodes = nodes;
         this.options = options;
+        this.shortReads = new ShortReads(loop, options.security());
+    }
+
+    ShortReads shortReads() {
+        return shortReads;
     }
 
     /// Asks one node once.
@@ -382,6 +389,54 @@ public final class UnaryCalls {
 
     /// Asks one node once.
     <Q, R> void ask(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Node node,
+            long timeoutNanos,
+            Consumer<R> onAnswer,
+            Consumer<Failure> onFailure) {
+        PendingRead shared = shortReads.send(node, request, timeoutNanos);
+        if (shared == null) {
+            askAlone(method, request, node, timeoutNanos, onAnswer, onFailure);
+            return;
+        }
+        long deadlineNanos = System.nanoTime() + timeoutNanos;
+        shared.timeOutAfter(loop, timeoutNanos);
+        var unused =
+                shared.thenAccept(answer -> {
+                    if (answer instanceof ShortReadAnswer.Failed failed) {
+                        onFailure.accept(failed.failure());
+                    } else if (answer instanceof ShortReadAnswer.Response response
+                            && response.isComplete()) {
+                        parse(method, response.bytes(), onAnswer, onFailure);
+                    } else {
+                        askAlone(
+                                method,
+                                request,
+                                node,
+                                deadlineNanos - System.nanoTime(),
+                                onAnswer,
+                                onFailure);
+                    }
+                });
+    }
+
+    private static <R> void parse(
+            MethodDescriptor<?, R> method,
+            byte[] response,
+            Consumer<R> onAnswer,
+            Consumer<Failure> onFailure) {
+        R answer;
+        try {
+            answer = method.parseResponse(new ByteArrayInputStream(response));
+        } catch (StatusRuntimeException e) {
+            onFailure.accept(Failure.of(e.getStatus(), null, false));
+            return;
+        }
+        onAnswer.accept(answer);
+    }
+
+    private static <Q, R> void askAlone(
             MethodDescriptor<Q, R> method,
             Q request,
             Node node,

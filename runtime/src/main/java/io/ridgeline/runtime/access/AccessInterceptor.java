@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.runtime.call.TrackedCall;
 import io.ridgeline.runtime.refusal.AccessRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -21,11 +22,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /// Authenticates each call, and checks that a role of the user allows it.
 ///
 /// Long-lived calls are checked again every few seconds, and end when their token has expired, or
-/// the rights of their user have changed.
+/// the rights of their user have changed. A `ShortReads` call is also checked for each request, so
+/// that a read in it needs the same login as a call of its own.
 public final class AccessInterceptor implements ServerInterceptor {
     private static final Logger LOG = Logger.getLogger(AccessInterceptor.class);
     private static final Metadata.Key<String> AUTHORIZATION =
@@ -33,6 +36,9 @@ public final class AccessInterceptor implements ServerInterceptor {
 
     /// The service that load balancers and orchestrators ask whether the node is ready.
     private static final String HEALTH_SERVICE = "grpc.health.v1.Health";
+
+    private static final String SHORT_READS =
+            EventStoreGrpc.getShortReadsMethod().getFullMethodName();
 
     private final AccessControl access;
     private final Set<OpenCall> openCalls = ConcurrentHashMap.newKeySet();
@@ -123,10 +129,15 @@ public final class AccessInterceptor implements ServerInterceptor {
         RevocableCall<Q, R> revocable = new RevocableCall<>(call);
         OpenCall open = new OpenCall(credentials, user, revocable, tracked);
         openCalls.add(open);
+        boolean checksEachRequest =
+                SHORT_READS.equals(call.getMethodDescriptor().getFullMethodName());
         return new SimpleForwardingServerCallListener<>(
                 Contexts.interceptCall(context, revocable, headers, next)) {
             @Override
             public void onMessage(Q message) {
+                if (checksEachRequest) {
+                    revokeIfChanged(open);
+                }
                 if (!revocable.isRevoked()) {
                     super.onMessage(message);
                 }
@@ -161,21 +172,29 @@ public final class AccessInterceptor implements ServerInterceptor {
                 open.tracked.reset();
                 continue;
             }
-            String change =
-                    switch (access.authenticate(open.credentials)) {
-                        case Authentication.Accepted(User user) ->
-                                user.equals(open.user)
-                                        ? null
-                                        : "the rights of user " + user.name() + " have changed";
-                        case Authentication.Denied(String reason) -> reason;
-                        case Authentication.Unavailable(String reason) -> reason;
-                    };
+            String change = revokeIfChanged(open);
             if (change != null) {
-                open.call.revoke(AccessRefusals.loginEnded(change));
                 changes.put(open.user.name(), change);
             }
         }
         changes.forEach(
                 (user, change) -> LOG.infof("ended the open calls of user %s: %s", user, change));
+    }
+
+    /// {@return why the call was ended; null if its login is as it was}
+    private @Nullable String revokeIfChanged(OpenCall open) {
+        String change =
+                switch (access.authenticate(open.credentials)) {
+                    case Authentication.Accepted(User user) ->
+                            user.equals(open.user)
+                                    ? null
+                                    : "the rights of user " + user.name() + " have changed";
+                    case Authentication.Denied(String reason) -> reason;
+                    case Authentication.Unavailable(String reason) -> reason;
+                };
+        if (change != null) {
+            open.call.revoke(AccessRefusals.loginEnded(change));
+        }
+        return change;
     }
 }

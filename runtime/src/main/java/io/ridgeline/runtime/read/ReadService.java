@@ -8,6 +8,7 @@ import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.ReportProgressRequest;
+import io.ridgeline.api.v1.ShortRead;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.engine.Lineage;
 import io.ridgeline.runtime.access.CallAccess;
@@ -41,6 +42,7 @@ public final class ReadService implements AutoCloseable {
     private final ReadIndexes readIndexes;
     private final UnreadResponses unreadResponses;
     private final ExecutorService executor;
+    private final ShortReadsCall.Threads shortReadThreads;
     private final ScheduledExecutorService timer;
     private final Map<SubscribeCall, SubscriberProgress> subscriptions = new ConcurrentHashMap<>();
     private final Map<Long, SubscriberProgress> byProgressId = new ConcurrentHashMap<>();
@@ -65,6 +67,9 @@ public final class ReadService implements AutoCloseable {
                 Executors.newFixedThreadPool(
                         settings.threads(),
                         Thread.ofPlatform().daemon().name("ridgeline-read-", 0).factory());
+        shortReadThreads =
+                new ShortReadsCall.Threads(
+                        executor, settings.threads(), this::isStorageLocal, new InlineReadPolicy());
         timer =
                 Executors.newSingleThreadScheduledExecutor(
                         Thread.ofPlatform().daemon().name("ridgeline-checkpoints").factory());
@@ -101,45 +106,105 @@ public final class ReadService implements AutoCloseable {
     /// {@return the listener for a `ReadStream` call}
     public ServerCall.Listener<ReadStreamRequest> readStream(
             ServerCall<ReadStreamRequest, EncodedMessage> call, long callDeadlineNanos) {
-        CallAccess access = CallAccess.current();
-        return new ReadCall<>(
-                call,
-                this,
-                request -> {
-                    access.requireStream(request.getStream());
-                    return planner.plan(request);
-                },
-                deadlineNanos(callDeadlineNanos));
+        return new ReadCall<>(call, this, this::streamReading, deadlineNanos(callDeadlineNanos));
     }
 
     /// {@return the listener for a `ReadPartition` call}
     public ServerCall.Listener<ReadPartitionRequest> readPartition(
             ServerCall<ReadPartitionRequest, EncodedMessage> call, long callDeadlineNanos) {
-        return new ReadCall<>(call, this, planner::plan, deadlineNanos(callDeadlineNanos));
+        return new ReadCall<>(
+                call,
+                this,
+                (request, context) -> new EventsReading(this, () -> planner.plan(request), context),
+                deadlineNanos(callDeadlineNanos));
     }
 
     /// {@return the listener for a `ReadAll` call}
     public ServerCall.Listener<ReadAllRequest> readAll(
             ServerCall<ReadAllRequest, EncodedMessage> call, long callDeadlineNanos) {
-        return new ReadCall<>(call, this, planner::plan, deadlineNanos(callDeadlineNanos));
+        return new ReadCall<>(
+                call,
+                this,
+                (request, context) -> new EventsReading(this, () -> planner.plan(request), context),
+                deadlineNanos(callDeadlineNanos));
     }
 
     /// {@return the listener for a `ReadQuery` call}
     public ServerCall.Listener<ReadQueryRequest> readQuery(
             ServerCall<ReadQueryRequest, EncodedMessage> call, long callDeadlineNanos) {
-        return new ReadCall<>(call, this, planner::plan, deadlineNanos(callDeadlineNanos));
+        return new ReadCall<>(call, this, this::queryReading, deadlineNanos(callDeadlineNanos));
     }
 
     /// {@return the listener for a `GetBounds` call}
     public ServerCall.Listener<GetBoundsRequest> getBounds(
             ServerCall<GetBoundsRequest, EncodedMessage> call, long callDeadlineNanos) {
-        return new GetBoundsCall(call, this, planner, deadlineNanos(callDeadlineNanos));
+        return new ReadCall<>(call, this, this::boundsReading, deadlineNanos(callDeadlineNanos));
     }
 
     /// {@return the listener for a `GetEvent` call}
     public ServerCall.Listener<GetEventRequest> getEvent(
             ServerCall<GetEventRequest, EncodedMessage> call, long callDeadlineNanos) {
-        return new GetEventCall(call, this, planner, deadlineNanos(callDeadlineNanos));
+        return new ReadCall<>(call, this, this::eventReading, deadlineNanos(callDeadlineNanos));
+    }
+
+    /// {@return the listener for a `ShortReads` call}
+    public ServerCall.Listener<byte[]> shortReads(ServerCall<byte[], EncodedMessage> call) {
+        CallAccess access = CallAccess.current();
+        return new ShortReadsCall(
+                        call,
+                        shortReadThreads,
+                        unreadResponses,
+                        (read, wake) -> reading(read, access, wake))
+                .start();
+    }
+
+    private Reading reading(ShortRead read, CallAccess access, Runnable wake) {
+        long millis = Integer.toUnsignedLong(read.getTimeoutMillis());
+        long nanos = millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
+        ReadContext context =
+                new ReadContext(
+                        access,
+                        System.nanoTime() + Math.min(nanos, settings.timeout().toNanos()),
+                        wake);
+        return switch (read.getRequestCase()) {
+            case STREAM -> streamReading(read.getStream(), context);
+            case QUERY -> queryReading(read.getQuery(), context);
+            case EVENT -> eventReading(read.getEvent(), context);
+            case BOUNDS -> boundsReading(read.getBounds(), context);
+            case REQUEST_NOT_SET ->
+                    _ -> {
+                        throw new RefusedException(
+                                Refusal.invalid(
+                                        "reads.request", "set stream, query, event or bounds"));
+                    };
+        };
+    }
+
+    private Reading streamReading(ReadStreamRequest request, ReadContext context) {
+        return new EventsReading(
+                this,
+                () -> {
+                    context.access().requireStream(request.getStream());
+                    return planner.plan(request);
+                },
+                context);
+    }
+
+    private Reading queryReading(ReadQueryRequest request, ReadContext context) {
+        return new EventsReading(this, () -> planner.plan(request), context);
+    }
+
+    private Reading eventReading(GetEventRequest request, ReadContext context) {
+        return new EventLookupReading(request, readIndexes, planner, context);
+    }
+
+    private Reading boundsReading(GetBoundsRequest request, ReadContext context) {
+        return new BoundsReading(request, readIndexes, planner, context);
+    }
+
+    private boolean isStorageLocal() {
+        PartitionTable table = partitions.get();
+        return table == null || !table.ofSlot(0).loop().isStorageRemote();
     }
 
     /// {@return the listener for a `Subscribe` call}

@@ -3,18 +3,13 @@ package io.ridgeline.runtime.read;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.runtime.call.UnreadResponse;
 import io.ridgeline.runtime.call.UnreadResponses;
-import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
-import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.EncodedMessage;
-import io.ridgeline.spi.storage.StorageException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jboss.logging.Logger;
 
 /// A call that reads events and sends them as fast as its client reads them. It uses a shared
 /// thread while there is work, and none while it waits.
@@ -22,7 +17,6 @@ import org.jboss.logging.Logger;
 /// Any thread can call [#wake] when there may be work. The first call schedules the work, and calls
 /// in the meantime make it check again.
 abstract class StreamingCall<Q> extends ServerCall.Listener<Q> {
-    private static final Logger LOG = Logger.getLogger(StreamingCall.class);
 
     /// The number of steps after which other calls get the thread.
     private static final int STEPS_PER_TURN = 8;
@@ -148,17 +142,8 @@ abstract class StreamingCall<Q> extends ServerCall.Listener<Q> {
                     yield false;
                 }
             };
-        } catch (RefusedException e) {
-            refuse(e.refusal());
-        } catch (StorageException e) {
-            if (e.kind() != StorageException.Kind.REMOVED) {
-                LOG.warnf("cannot read events: %s", e.getMessage());
-            }
-            refuse(ReadRefusals.storageFailed(e));
         } catch (RuntimeException e) {
-            // An internal error must not affect other calls on this thread.
-            LOG.error("internal error while reading", e);
-            refuse(Refusal.of(ErrorCode.INTERNAL, "internal error: " + e));
+            refuse(ReadFailures.report(e));
         }
         return false;
     }

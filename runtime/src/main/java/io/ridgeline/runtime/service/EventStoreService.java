@@ -93,6 +93,9 @@ public final class EventStoreService implements BindableService {
                         GetEventRequest.parser(),
                         call -> reads.getEvent(call, callDeadlineNanos())));
         definition.bind(
+                raw(EventStoreGrpc.getShortReadsMethod()),
+                (call, headers) -> reads.shortReads(call));
+        definition.bind(
                 raw(EventStoreGrpc.getSubscribeMethod()),
                 new ParsingCallHandler<>(SubscribeRequest.parser(), reads::subscribe));
         definition.bind(

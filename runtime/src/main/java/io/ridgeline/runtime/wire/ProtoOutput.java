@@ -120,6 +120,18 @@ public final class ProtoOutput {
         at += value.length;
     }
 
+    /// Adds fields that are encoded already.
+    void raw(byte[] fields) {
+        ensure(fields.length);
+        System.arraycopy(fields, 0, bytes, at, fields.length);
+        at += fields.length;
+    }
+
+    /// Discards the bytes from an earlier [#position] on.
+    void rewind(int position) {
+        at = position;
+    }
+
     /// The header of a field of so many bytes, with room made for them.
     void sizedHeader(int field, int length) {
         ensure(2 * VARINT_BYTES_MAX + length);

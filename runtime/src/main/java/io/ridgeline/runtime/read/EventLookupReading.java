@@ -1,15 +1,12 @@
 package io.ridgeline.runtime.read;
 
-import io.grpc.ServerCall;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetEventRequest;
-import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.read.StreamingCall.Step;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.wire.EncodedMessage;
-import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.RecordedEventWriter;
 import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.PartitionId;
@@ -22,47 +19,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
-/// A `GetEvent` call.
-final class GetEventCall extends StreamingCall<GetEventRequest> {
+/// Answers a `GetEventRequest`.
+final class EventLookupReading implements Reading {
     private static final int RESPONSE_EVENT = 1;
 
+    private final GetEventRequest received;
     private final ReadPlanner planner;
+    private final ReadContext context;
     private final CallReadIndexes readIndexes;
-    private final CallAccess access = CallAccess.current();
-    private final long deadlineNanos;
-    private volatile @Nullable GetEventRequest request;
     private boolean boundsRequested;
 
-    GetEventCall(
-            ServerCall<GetEventRequest, EncodedMessage> call,
-            ReadService reads,
+    EventLookupReading(
+            GetEventRequest received,
+            ReadIndexes readIndexes,
             ReadPlanner planner,
-            long deadlineNanos) {
-        super(call, reads.executor(), reads.unreadResponses());
+            ReadContext context) {
+        this.received = received;
         this.planner = planner;
-        this.deadlineNanos = deadlineNanos;
-        this.readIndexes = new CallReadIndexes(reads.readIndexes(), this::wake);
-        // A second message, which the method does not allow, must be noticed.
-        call.request(2);
+        this.context = context;
+        this.readIndexes = new CallReadIndexes(readIndexes, context.wake());
     }
 
     @Override
-    public void onMessage(GetEventRequest received) {
-        request = received;
-    }
-
-    @Override
-    Step step() {
-        GetEventRequest received = request;
-        if (received == null) {
-            throw new RefusedException(Refusal.missingRequest());
-        }
+    public Step step(ReadOutput output) {
         UUID id = Uuids.parse("id", received.getId().asReadOnlyByteBuffer());
         if (!boundsRequested) {
             boundsRequested = true;
-            requestReadIndexes(received);
+            requestReadIndexes();
         }
         if (!readIndexes.areKnown()) {
             return Step.WAIT;
@@ -73,7 +57,7 @@ final class GetEventCall extends StreamingCall<GetEventRequest> {
             for (Partition partition : planner.localPartitionsOfKey(key).all().reversed()) {
                 Optional<EventLocation> found =
                         partition.reader().event(key, id, readableIndex(partition));
-                if (found.isPresent() && answer(partition, found.get())) {
+                if (found.isPresent() && answer(partition, found.get(), output)) {
                     return Step.DONE;
                 }
             }
@@ -86,7 +70,7 @@ final class GetEventCall extends StreamingCall<GetEventRequest> {
                             planner.requireLocal(partition)
                                     .reader()
                                     .event(id, readableIndex(partition));
-                    if (found.isPresent() && answer(partition, found.get())) {
+                    if (found.isPresent() && answer(partition, found.get(), output)) {
                         return Step.DONE;
                     }
                 } catch (RefusedException e) {
@@ -103,7 +87,7 @@ final class GetEventCall extends StreamingCall<GetEventRequest> {
 
     /// Makes the call wait, in the partitions that it searches, until this replica has all events
     /// that the client has already seen.
-    private void requestReadIndexes(GetEventRequest received) {
+    private void requestReadIndexes() {
         if (!received.hasVisible()) {
             return;
         }
@@ -119,7 +103,7 @@ final class GetEventCall extends StreamingCall<GetEventRequest> {
         for (Partition partition : searched) {
             Long sequence = visible.get(partition.id());
             if (sequence != null) {
-                readIndexes.require(partition, sequence, deadlineNanos);
+                readIndexes.require(partition, sequence, context.deadlineNanos());
             }
         }
     }
@@ -136,35 +120,38 @@ final class GetEventCall extends StreamingCall<GetEventRequest> {
 
     /// {@return false if the event is trimmed, or the caller may not see it; it then seems not to
     /// exist}
-    private boolean answer(Partition partition, EventLocation location) {
+    private boolean answer(Partition partition, EventLocation location, ReadOutput output) {
         Transaction transaction = location.entry().transaction();
         Events event = transaction.events();
         while (event.next()) {
             if (event.place() == location.place()) {
-                return access.canSee(event)
+                return context.access().canSee(event)
                         && !Trims.of(
                                         transaction.streams().get(event.streamPlace()),
                                         partition,
                                         readableIndex(partition))
                                 .contains(transaction, event)
-                        && PlaceholderSink.of(partition, this::write)
+                        && PlaceholderSink.of(
+                                        partition,
+                                        (_, shown, only) -> write(partition, shown, only, output))
                                 .accept(partition, transaction, event);
             }
         }
         throw new IllegalStateException("no event at place " + location.place());
     }
 
-    private boolean write(Partition partition, Transaction transaction, Events event) {
-        ProtoOutput out = new ProtoOutput(256 + event.dataLength());
-        RecordedEventWriter.write(
-                out,
-                RESPONSE_EVENT,
-                partition.id(),
-                partition.published().history(),
-                transaction,
-                event,
-                false);
-        send(out.toMessage());
+    private static boolean write(
+            Partition partition, Transaction transaction, Events event, ReadOutput output) {
+        if (output.reserve(event)) {
+            RecordedEventWriter.write(
+                    output.response(),
+                    RESPONSE_EVENT,
+                    partition.id(),
+                    partition.published().history(),
+                    transaction,
+                    event,
+                    false);
+        }
         return true;
     }
 }

@@ -1,53 +1,38 @@
 package io.ridgeline.runtime.read;
 
-import io.grpc.ServerCall;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.engine.PartitionEnd;
-import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.read.StreamingCall.Step;
 import io.ridgeline.runtime.refusal.ReadRefusals;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.spi.event.StreamKey;
 import org.jspecify.annotations.Nullable;
 
-/// A `GetBounds` call.
-final class GetBoundsCall extends StreamingCall<GetBoundsRequest> {
+/// Answers a `GetBoundsRequest`.
+final class BoundsReading implements Reading {
+    private final GetBoundsRequest received;
     private final ReadPlanner planner;
+    private final ReadContext context;
     private final CallReadIndexes readIndexes;
-    private final CallAccess access = CallAccess.current();
-    private final long deadlineNanos;
-    private volatile @Nullable GetBoundsRequest request;
 
     /// Null until the read index is requested.
     private @Nullable PartitionCursor cursor;
 
-    GetBoundsCall(
-            ServerCall<GetBoundsRequest, EncodedMessage> call,
-            ReadService reads,
+    BoundsReading(
+            GetBoundsRequest received,
+            ReadIndexes readIndexes,
             ReadPlanner planner,
-            long deadlineNanos) {
-        super(call, reads.executor(), reads.unreadResponses());
+            ReadContext context) {
+        this.received = received;
         this.planner = planner;
-        this.deadlineNanos = deadlineNanos;
-        this.readIndexes = new CallReadIndexes(reads.readIndexes(), this::wake);
-        // A second message, which the method does not allow, must be noticed.
-        call.request(2);
+        this.context = context;
+        this.readIndexes = new CallReadIndexes(readIndexes, context.wake());
     }
 
     @Override
-    public void onMessage(GetBoundsRequest received) {
-        request = received;
-    }
-
-    @Override
-    Step step() {
-        GetBoundsRequest received = request;
-        if (received == null) {
-            throw new RefusedException(Refusal.missingRequest());
-        }
+    public Step step(ReadOutput output) {
         if (!readIndexes.areKnown()) {
             return Step.WAIT;
         }
@@ -62,10 +47,11 @@ final class GetBoundsCall extends StreamingCall<GetBoundsRequest> {
         // After a split or merge, the key has another partition.
         if (cursor == null || cursor.partition() != partition) {
             if (!received.getStream().isEmpty()) {
-                access.requireStream(received.getStream());
+                context.access().requireStream(received.getStream());
             }
             cursor = PartitionCursor.after(partition, null, -1);
-            readIndexes.requireLatest(partition, received.getPartitionKey(), -1, deadlineNanos);
+            readIndexes.requireLatest(
+                    partition, received.getPartitionKey(), -1, context.deadlineNanos());
             return Step.MORE;
         }
         ReadIndex.UpTo end = readIndexes.of(partition);
@@ -80,7 +66,7 @@ final class GetBoundsCall extends StreamingCall<GetBoundsRequest> {
             describeKey(received, ofKey, end, bounds);
         }
         cursor.requireValid();
-        send(EncodedMessage.of(bounds.build().toByteArray()));
+        output.send(bounds.build());
         return Step.DONE;
     }
 

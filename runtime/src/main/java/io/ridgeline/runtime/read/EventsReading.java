@@ -1,0 +1,207 @@
+package io.ridgeline.runtime.read;
+
+import io.ridgeline.api.v1.PartitionPosition;
+import io.ridgeline.api.v1.ReadResponse;
+import io.ridgeline.engine.PartitionEnd;
+import io.ridgeline.engine.query.ParentsFirstOrder;
+import io.ridgeline.runtime.read.StreamingCall.Step;
+import io.ridgeline.runtime.refusal.ReadRefusals;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Transaction;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A read of existing events. It ends at the last event that was confirmed when it began.
+final class EventsReading implements Reading {
+    private static final int READ_RESPONSE_EVENTS = 1;
+
+    private final ReadService reads;
+    private final Supplier<ReadPlan> planner;
+    private final ReadContext context;
+    private final CallReadIndexes readIndexes;
+
+    /// Null before the first step.
+    private @Nullable ReadPlan plan;
+
+    /// The parts that are being read, the next one first.
+    private final Deque<ReadPlan.Part> active = new ArrayDeque<>();
+
+    /// Whether the read indexes are known, and the first parts are active.
+    private boolean hasBegun;
+
+    /// Null unless the read reports the ends of partitions.
+    private @Nullable ParentsFirstOrder order;
+
+    /// The last cursor that was used.
+    private @Nullable PartitionCursor cursor;
+
+    /// The number of events that the limit still allows.
+    private long left;
+
+    /// @param planner makes a plan with the partitions that exist at that time
+    EventsReading(ReadService reads, Supplier<ReadPlan> planner, ReadContext context) {
+        this.reads = reads;
+        this.planner = planner;
+        this.context = context;
+        this.readIndexes = new CallReadIndexes(reads.readIndexes(), context.wake());
+    }
+
+    private ReadPlan start(ReadPlan newPlan) {
+        long deadlineNanos = context.deadlineNanos();
+        left = newPlan.limit();
+        for (ReadPlan.Part part : newPlan.parts()) {
+            Partition partition = part.partition();
+            if (newPlan.latest()) {
+                readIndexes.requireLatest(
+                        partition,
+                        part.cursor().partitionKey(),
+                        part.visibleSequence(),
+                        deadlineNanos);
+            } else {
+                readIndexes.require(partition, part.visibleSequence(), deadlineNanos);
+            }
+        }
+        plan = newPlan;
+        return newPlan;
+    }
+
+    @Override
+    public Step step(ReadOutput output) {
+        ReadPlan reading = plan == null ? start(planner.get()) : plan;
+        if (!readIndexes.areKnown()) {
+            return Step.WAIT;
+        }
+        if (!hasBegun) {
+            if (planAgainAfterEnd(reading)) {
+                return Step.MORE;
+            }
+            begin(reading);
+        }
+        while (!active.isEmpty() && left > 0) {
+            ReadPlan.Part part = active.remove();
+            if (readPage(reading, part, output)) {
+                active.add(part);
+                return Step.MORE;
+            } else if (!part.following().isEmpty()) {
+                active.add(part.rest());
+            } else if (order != null) {
+                onFinished(reading, order, part.partition(), output);
+            }
+        }
+        PartitionPosition searched =
+                (cursor == null ? reading.parts().getFirst().cursor() : cursor).searchedPosition();
+        if (searched != null) {
+            output.send(ReadResponse.newBuilder().setPosition(searched).build());
+        }
+        return Step.DONE;
+    }
+
+    /// Writes that were acknowledged before the read may be in children that this node did not know
+    /// when it made the plan (E5).
+    ///
+    /// @return whether there is a new plan
+    private boolean planAgainAfterEnd(ReadPlan old) {
+        if (!old.latest()
+                || old.scope() == ReadPlan.Scope.PARTITION
+                || old.scope() == ReadPlan.Scope.SOME) {
+            return false;
+        }
+        List<Partition> planned = old.partitions();
+        List<PartitionId> ids = planned.stream().map(Partition::id).toList();
+        for (Partition partition : planned) {
+            PartitionEnd end = readIndexes.of(partition).end();
+            if (end != null && !ids.containsAll(end.children())) {
+                ReadPlan newPlan = planner.get();
+                if (newPlan.partitions().equals(planned)) {
+                    throw new RefusedException(ReadRefusals.awaitingChildren(partition.id()));
+                }
+                start(newPlan);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void begin(ReadPlan reading) {
+        hasBegun = true;
+        if (reading.scope() == ReadPlan.Scope.SOME || reading.scope() == ReadPlan.Scope.ALL) {
+            order =
+                    new ParentsFirstOrder(
+                            reading.partitions().stream().map(Partition::id).toList(), false);
+            activateReady(reading, order);
+        } else {
+            active.addAll(reading.parts());
+        }
+    }
+
+    private void activateReady(ReadPlan reading, ParentsFirstOrder order) {
+        Set<PartitionId> ready = Set.copyOf(order.takeReady(reads.lineage(), _ -> true));
+        reading.parts().stream()
+                .filter(part -> ready.contains(part.partition().id()))
+                .forEach(active::add);
+    }
+
+    /// {@return whether anything was left to read}
+    private boolean readPage(ReadPlan reading, ReadPlan.Part part, ReadOutput output) {
+        PartitionCursor current = part.cursor();
+        cursor = current;
+        ReadIndex.UpTo end =
+                current.partition() == part.partition()
+                        ? readIndexes.of(part.partition())
+                        : ReadIndex.UpTo.of(CallReadIndexes.readable(current.partition()));
+        boolean any =
+                current.read(
+                        end,
+                        output.pageBytes(),
+                        (_, transaction, event) ->
+                                accept(current, reading.filter(), transaction, event, output));
+        if (!any && !part.following().isEmpty()) {
+            // A log that was just deleted for a rebuild seems empty, and the read must not go on
+            // without it.
+            CallReadIndexes.readable(current.partition());
+        }
+        return any;
+    }
+
+    private void onFinished(
+            ReadPlan reading, ParentsFirstOrder order, Partition partition, ReadOutput output) {
+        PartitionEnd end = readIndexes.of(partition).end();
+        if (end != null) {
+            CallReadIndexes.readable(partition);
+            output.send(
+                    ReadResponse.newBuilder()
+                            .setEnded(PartitionEnds.toMessage(partition.id(), end))
+                            .build());
+            order.onFinished(partition.id(), end);
+            activateReady(reading, order);
+        }
+    }
+
+    private boolean accept(
+            PartitionCursor cursor,
+            EventFilter filter,
+            Transaction transaction,
+            Events event,
+            ReadOutput output) {
+        if (!output.reserve(event)) {
+            return false;
+        }
+        if (cursor.write(
+                output.response(),
+                READ_RESPONSE_EVENTS,
+                context.access(),
+                filter,
+                transaction,
+                event)) {
+            left--;
+        }
+        return output.onWritten() && left > 0;
+    }
+}

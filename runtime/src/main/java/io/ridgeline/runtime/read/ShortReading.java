@@ -1,0 +1,104 @@
+package io.ridgeline.runtime.read;
+
+import com.google.protobuf.MessageLite;
+import io.ridgeline.api.v1.ShortRead;
+import io.ridgeline.api.v1.ShortReadResult;
+import io.ridgeline.runtime.read.StreamingCall.Step;
+import io.ridgeline.runtime.wire.ProtoOutput;
+import io.ridgeline.runtime.wire.ShortReadWriter;
+import io.ridgeline.spi.event.Events;
+
+/// Runs a [Reading] for a `ShortReads` call, and cuts it off once it turns out to be long.
+final class ShortReading {
+    /// The maximum size of the events of a result, apart from their names and tags.
+    static final int RESULT_BYTES_MAX = 64 << 10;
+
+    /// A stream takes two steps. Each further one reads another page of the storage.
+    private static final int STEPS_MAX = 6;
+
+    private final long id;
+    private final int resultField;
+    private final Reading reading;
+
+    ShortReading(ShortRead request, Reading reading) {
+        this.id = request.getId();
+        this.reading = reading;
+        this.resultField =
+                switch (request.getRequestCase()) {
+                    case STREAM, QUERY, REQUEST_NOT_SET -> ShortReadResult.EVENTS_FIELD_NUMBER;
+                    case EVENT -> ShortReadResult.EVENT_FIELD_NUMBER;
+                    case BOUNDS -> ShortReadResult.BOUNDS_FIELD_NUMBER;
+                };
+    }
+
+    /// Adds the result to a response.
+    ///
+    /// @return false if the read must wait, and nothing was added
+    boolean writeResult(ProtoOutput response) {
+        ShortReadWriter result = new ShortReadWriter(response, id, resultField);
+        LimitedOutput output = new LimitedOutput(response, result);
+        try {
+            Step step = Step.MORE;
+            for (int steps = 0; step == Step.MORE && steps < STEPS_MAX && !output.isFull; steps++) {
+                step = reading.step(output);
+            }
+            if (step == Step.WAIT) {
+                result.discard();
+                return false;
+            }
+            result.end(step == Step.MORE || output.isFull);
+        } catch (RuntimeException e) {
+            if (output.writtenBytes > 0 && output.writtenBytes == result.responseBytes()) {
+                // The caller gets the events before the failure, and meets it when it reads on.
+                result.end(true);
+            } else {
+                result.fail(ReadFailures.report(e));
+            }
+        }
+        return true;
+    }
+
+    private static final class LimitedOutput implements ReadOutput {
+        private final ProtoOutput response;
+        private final ShortReadWriter result;
+        private boolean isFull;
+
+        /// The size of the complete events.
+        private int writtenBytes;
+
+        LimitedOutput(ProtoOutput response, ShortReadWriter result) {
+            this.response = response;
+            this.result = result;
+        }
+
+        @Override
+        public int pageBytes() {
+            return RESULT_BYTES_MAX;
+        }
+
+        @Override
+        public boolean reserve(Events event) {
+            isFull |= writtenBytes + event.dataLength() + event.metadataLength() > RESULT_BYTES_MAX;
+            return !isFull;
+        }
+
+        @Override
+        public ProtoOutput response() {
+            return response;
+        }
+
+        @Override
+        public boolean onWritten() {
+            writtenBytes = result.responseBytes();
+            return true;
+        }
+
+        @Override
+        public void send(MessageLite fields) {
+            // A position after an event that was cut off would make the caller skip that event.
+            if (!isFull) {
+                result.merge(fields);
+            }
+        }
+    }
+}

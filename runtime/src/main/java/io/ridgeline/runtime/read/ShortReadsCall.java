@@ -1,0 +1,335 @@
+package io.ridgeline.runtime.read;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.ridgeline.api.v1.ShortRead;
+import io.ridgeline.api.v1.ShortReadsRequest;
+import io.ridgeline.runtime.call.RequestLimiter;
+import io.ridgeline.runtime.call.TrackedCall;
+import io.ridgeline.runtime.call.UnreadResponse;
+import io.ridgeline.runtime.call.UnreadResponses;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.EncodedMessage;
+import io.ridgeline.runtime.wire.ProtoOutput;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// A `ShortReads` call: a queue of reads, served as fast as the client takes their results.
+///
+/// The connection's thread serves the queue itself while [InlineReadPolicy] admits it, with many
+/// results in one message. Otherwise, and after a read has waited, threads of the pool take one
+/// read each. The lock of the call guards its state and its sends, and is never held during a read.
+final class ShortReadsCall extends ServerCall.Listener<byte[]> {
+    private static final int REQUEST_BYTES_MAX = 256 << 10;
+
+    /// The maximum number of reads in a request, and of unanswered ones before the call stops
+    /// taking requests.
+    private static final int READS_MAX = 1_000;
+
+    private static final int UNANSWERED_BYTES_MAX = 2 << 20;
+
+    /// The memory that an unanswered read uses besides its request.
+    private static final int READ_BYTES = 512;
+
+    /// The size at which a response is sent, so that the client handles it while the next one is
+    /// written.
+    private static final int RESPONSE_BYTES = 128 << 10;
+
+    /// The threads that serve the reads of all calls.
+    ///
+    /// @param threads the number of threads of the pool
+    /// @param isStorageLocal whether a read can do without the network
+    record Threads(
+            Executor pool, int threads, BooleanSupplier isStorageLocal, InlineReadPolicy policy) {}
+
+    private final ServerCall<byte[], EncodedMessage> call;
+    private final Threads threads;
+    private final BiFunction<ShortRead, Runnable, Reading> readings;
+    private final UnreadResponse unread;
+    private final @Nullable TrackedCall tracked = TrackedCall.current();
+
+    /// The reads that can run, oldest first.
+    private final Deque<Task> runnable = new ArrayDeque<>();
+
+    private int unansweredReads;
+    private long unansweredBytes;
+
+    /// The bytes that were sent since the client last had read everything.
+    private long unreadBytes;
+
+    /// The number of tasks in the pool, queued or running.
+    private int workers;
+
+    private boolean paused;
+    private boolean halfClosed;
+    private boolean closed;
+
+    /// @param readings creates the reading for a request, with the action that continues it after a
+    ///   wait
+    ShortReadsCall(
+            ServerCall<byte[], EncodedMessage> call,
+            Threads threads,
+            UnreadResponses unreadResponses,
+            BiFunction<ShortRead, Runnable, Reading> readings) {
+        this.call = call;
+        this.threads = threads;
+        this.readings = readings;
+        // The waking thread may hold the lock of another call.
+        unread = unreadResponses.forCurrentCall(this::startWorkersLater);
+    }
+
+    ShortReadsCall start() {
+        if (tracked != null) {
+            tracked.onRefused(this::refuse);
+        }
+        call.sendHeaders(new Metadata());
+        call.request(1);
+        return this;
+    }
+
+    @Override
+    public void onMessage(byte[] message) {
+        try {
+            enqueue(parse(message));
+        } catch (RefusedException e) {
+            refuse(e.refusal());
+        }
+        serve();
+    }
+
+    private static List<ShortRead> parse(byte[] message) {
+        if (message.length > REQUEST_BYTES_MAX) {
+            throw new RefusedException(
+                    Refusal.tooLarge(
+                            "message", "fixed", "bytes", message.length, REQUEST_BYTES_MAX));
+        }
+        List<ShortRead> reads;
+        try {
+            reads = ShortReadsRequest.parseFrom(message).getReadsList();
+        } catch (InvalidProtocolBufferException e) {
+            throw new RefusedException(
+                    Refusal.invalid("message", "cannot be parsed: " + e.getMessage()));
+        }
+        if (reads.isEmpty()) {
+            throw new RefusedException(Refusal.invalid("reads", "is empty"));
+        } else if (reads.size() > READS_MAX) {
+            throw new RefusedException(
+                    Refusal.tooLarge("reads", "fixed", "count", reads.size(), READS_MAX));
+        }
+        return reads;
+    }
+
+    private synchronized void enqueue(List<ShortRead> reads) {
+        if (closed) {
+            return;
+        }
+        for (ShortRead read : reads) {
+            Task task = new Task(read);
+            runnable.add(task);
+            unansweredBytes += task.bytes;
+        }
+        unansweredReads += reads.size();
+        paused = unansweredReads > READS_MAX || unansweredBytes > UNANSWERED_BYTES_MAX;
+        if (!paused) {
+            call.request(1);
+        } else if (tracked != null && !tracked.pause()) {
+            refuse(RequestLimiter.overloaded());
+        }
+    }
+
+    @Override
+    public void onReady() {
+        serve();
+    }
+
+    /// Serves the queue, on the connection's thread.
+    private void serve() {
+        if (threads.isStorageLocal().getAsBoolean()) {
+            Response response = new Response();
+            for (Task task = takeInline(); task != null; task = takeInline()) {
+                response.add(task);
+                if (response.out.length() >= RESPONSE_BYTES) {
+                    send(response);
+                    response = new Response();
+                }
+            }
+            send(response);
+        }
+        startWorkers();
+    }
+
+    private @Nullable Task takeInline() {
+        return threads.policy().admits() ? take() : null;
+    }
+
+    /// {@return the next read; null if there is none, or the client must first take results}
+    private synchronized @Nullable Task take() {
+        return mayRun() ? runnable.remove() : null;
+    }
+
+    private boolean mayRun() {
+        if (closed) {
+            return false;
+        }
+        if (!call.isReady()) {
+            unread.onUnread(unreadBytes + unansweredBytes);
+            return false;
+        }
+        unreadBytes = 0;
+        unread.onRead();
+        return !runnable.isEmpty() && unread.maySend();
+    }
+
+    private synchronized void startWorkers() {
+        int wanted = mayRun() ? Math.min(runnable.size(), threads.threads() - workers) : 0;
+        for (int i = 0; i < wanted; i++) {
+            try {
+                workers++;
+                threads.pool().execute(this::work);
+            } catch (RejectedExecutionException _) {
+                refuse(Refusal.stopping());
+            }
+        }
+    }
+
+    private void startWorkersLater() {
+        try {
+            threads.pool().execute(this::startWorkers);
+        } catch (RejectedExecutionException _) {
+            // The node stops, which ends all calls.
+        }
+    }
+
+    /// Serves one read, so that other calls get the thread in between.
+    private void work() {
+        Task task = take();
+        if (task != null) {
+            Response response = new Response();
+            response.add(task);
+            send(response);
+        }
+        synchronized (this) {
+            workers--;
+            startWorkers();
+        }
+    }
+
+    private synchronized void send(Response response) {
+        if (closed || response.reads == 0) {
+            return;
+        }
+        unreadBytes += response.out.length();
+        unansweredReads -= response.reads;
+        unansweredBytes -= response.requestBytes;
+        call.sendMessage(response.out.toMessage());
+        if (paused
+                && unansweredReads <= READS_MAX / 2
+                && unansweredBytes <= UNANSWERED_BYTES_MAX / 2) {
+            paused = false;
+            if (tracked != null) {
+                tracked.resume();
+            }
+            call.request(1);
+        }
+        closeIfDone();
+    }
+
+    @Override
+    public synchronized void onHalfClose() {
+        halfClosed = true;
+        closeIfDone();
+    }
+
+    private void closeIfDone() {
+        if (halfClosed && unansweredReads == 0) {
+            close(Status.OK, new Metadata());
+        }
+    }
+
+    private void refuse(Refusal refusal) {
+        refusal.end(this::close);
+    }
+
+    private synchronized void close(Status status, Metadata trailers) {
+        if (!closed) {
+            closed = true;
+            runnable.clear();
+            call.close(status, trailers);
+        }
+    }
+
+    @Override
+    public synchronized void onCancel() {
+        closed = true;
+        runnable.clear();
+        unread.onEnd();
+    }
+
+    @Override
+    public void onComplete() {
+        unread.onEnd();
+    }
+
+    /// The results that one thread has written to its buffer.
+    private final class Response {
+        private final ProtoOutput out = ThreadLocalOutput.take();
+        private int reads;
+        private long requestBytes;
+
+        void add(Task task) {
+            long startedAt = System.nanoTime();
+            if (task.reading.writeResult(out)) {
+                threads.policy().onRead(System.nanoTime() - startedAt);
+                reads++;
+                requestBytes += task.bytes;
+            } else {
+                task.suspend();
+            }
+        }
+    }
+
+    /// A read that is runnable, running, or suspended until its read index is known.
+    private final class Task {
+        private final ShortReading reading;
+        private final int bytes;
+        private boolean isSuspended;
+
+        /// Whether it was woken while it was still running.
+        private boolean isWoken;
+
+        Task(ShortRead request) {
+            reading = new ShortReading(request, readings.apply(request, this::wake));
+            bytes = READ_BYTES + request.getSerializedSize();
+        }
+
+        void suspend() {
+            synchronized (ShortReadsCall.this) {
+                isSuspended = !isWoken;
+                if (isWoken) {
+                    isWoken = false;
+                    runnable.add(this);
+                }
+            }
+        }
+
+        void wake() {
+            synchronized (ShortReadsCall.this) {
+                isWoken = !isSuspended;
+                if (isSuspended) {
+                    isSuspended = false;
+                    runnable.add(this);
+                    startWorkers();
+                }
+            }
+        }
+    }
+}
