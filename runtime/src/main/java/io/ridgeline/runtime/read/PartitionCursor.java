@@ -18,6 +18,7 @@ import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.storage.StreamPage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,9 @@ final class PartitionCursor {
 
     /// Whether events were omitted since the last one that was sent.
     private boolean afterGap;
+
+    /// The index up to which the stream is known to have no further events; -1 if there is none.
+    private long exhaustedIndex = -1;
 
     /// @param stream null for the whole partition
     /// @param next the sequence or version of the first event to read
@@ -205,6 +209,9 @@ final class PartitionCursor {
     }
 
     private boolean readStream(StreamKey key, long lastIndex, int bytesMax, EventSink sink) {
+        if (lastIndex == exhaustedIndex) {
+            return false;
+        }
         if (afterSequence >= 0) {
             next =
                     new StreamVersionLookup(key)
@@ -220,7 +227,20 @@ final class PartitionCursor {
             next = trimmed.firstVersion(key);
             afterGap = true;
         }
-        return readEntries(reader.stream(key, next, direction, lastIndex, bytesMax), trimmed, sink);
+        if (direction == Direction.BACKWARD) {
+            return readEntries(
+                    reader.stream(key, next, direction, lastIndex, bytesMax), trimmed, sink);
+        }
+        StreamPage page = reader.streamPage(key, next, lastIndex, bytesMax);
+        if (!readEntries(page.entries(), trimmed, sink)) {
+            return false;
+        }
+        Transaction last = page.entries().getLast().transaction();
+        int place = last.streams().indexOf(key);
+        if (page.isLast() && next == last.firstVersion(place) + last.eventCount(place)) {
+            exhaustedIndex = lastIndex;
+        }
+        return true;
     }
 
     private boolean readEntries(List<Entry> entries, TrimmedEvents trimmed, EventSink sink) {

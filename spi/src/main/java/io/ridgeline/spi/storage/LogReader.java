@@ -73,6 +73,16 @@ public interface LogReader {
     List<Entry> stream(
             StreamKey stream, long version, Direction direction, long lastIndex, int bytesMax);
 
+    /// Reads a stream forward like [#stream], and tells whether it ends there. A storage that knows
+    /// this saves each read of a whole stream the query that finds nothing.
+    ///
+    /// @param lastIndex the last index, inclusive
+    /// @param bytesMax as for [#entries]
+    default StreamPage streamPage(StreamKey stream, long version, long lastIndex, int bytesMax) {
+        List<Entry> entries = stream(stream, version, Direction.FORWARD, lastIndex, bytesMax);
+        return new StreamPage(entries, entries.isEmpty());
+    }
+
     /// Finds the event with an id under a partition key.
     ///
     /// @param lastIndex the last index, inclusive

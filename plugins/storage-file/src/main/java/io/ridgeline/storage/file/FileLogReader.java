@@ -11,6 +11,7 @@ import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.StorageException;
+import io.ridgeline.spi.storage.StreamPage;
 import io.ridgeline.spi.storage.support.KnownDamage;
 import io.ridgeline.spi.storage.support.SearchPlan;
 import io.ridgeline.storage.file.index.DamagedIndexException;
@@ -18,7 +19,6 @@ import io.ridgeline.storage.file.index.EntryLocations;
 import io.ridgeline.storage.file.index.PartitionIndex;
 import io.ridgeline.storage.file.index.Postings;
 import io.ridgeline.storage.file.segment.Location;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -28,20 +28,12 @@ import org.jspecify.annotations.Nullable;
 /// Answers queries about one log: finds entries in the index and reads them from memory or disk.
 /// Any thread may call it.
 final class FileLogReader implements LogReader {
-    /// The number of postings that are looked up at a time.
-    private static final int POSTINGS_MAX = 512;
-
-    /// The same for queries that will probably need a single entry.
-    private static final int FEW_POSTINGS_FORWARD = 16;
-
-    private static final int FEW_POSTINGS_BACKWARD = 8;
-    private static final int FEW_BYTES = 4096;
-
     private final Bucket bucket;
     private final PartitionId partition;
     private final PartitionIndex index;
     private final EntryReader entries;
     private final KnownDamage damage;
+    private final StreamReader streams;
 
     /// @param damage receives the entries that turn out to be damaged
     FileLogReader(
@@ -55,6 +47,7 @@ final class FileLogReader implements LogReader {
         this.index = index;
         this.entries = entries;
         this.damage = damage;
+        this.streams = new StreamReader(index, this::read);
     }
 
     /// Runs a query. If it finds that the index is damaged, the next start rebuilds the index.
@@ -177,122 +170,19 @@ final class FileLogReader implements LogReader {
     @Override
     public List<Entry> stream(
             StreamKey stream, long version, Direction direction, long lastIndex, int bytesMax) {
-        return query(() -> {
-            if (direction == Direction.FORWARD) {
-                return readForward(stream, Math.max(version, 0), lastIndex, bytesMax);
-            }
-            return version < 0 ? List.of() : readBackward(stream, version, lastIndex, bytesMax);
-        });
+        return direction == Direction.FORWARD
+                ? streamPage(stream, version, lastIndex, bytesMax).entries()
+                : query(() -> streams.readBackward(stream, version, lastIndex, bytesMax));
     }
 
-    private List<Entry> readForward(StreamKey stream, long version, long lastIndex, int bytesMax) {
-        // The version may be in the middle of the entry that begins before it.
-        List<Entry> found = new ArrayList<>(readBackward(stream, version, lastIndex, 1));
-        long bytes = 0;
-        long next = version;
-        if (!found.isEmpty()) {
-            long end = nextVersion(found.getFirst(), stream);
-            if (end <= version) {
-                found.clear();
-            } else {
-                next = end;
-                bytes = found.getFirst().lengthBytes();
-            }
-        }
-        long after = next - 1;
-        int max = bytesMax < FEW_BYTES ? FEW_POSTINGS_FORWARD : POSTINGS_MAX;
-        while (found.isEmpty() || bytes < bytesMax) {
-            Postings postings = index.findStream(stream, after, Direction.FORWARD, max);
-            if (postings.count() == 0) {
-                return found;
-            }
-            after = postings.version(postings.count() - 1);
-            for (Entry entry :
-                    read(stream, postings, lastIndex, (int) Math.max(1, bytesMax - bytes))) {
-                if (!found.isEmpty() && bytes >= bytesMax) {
-                    return found;
-                }
-                found.add(entry);
-                bytes += entry.lengthBytes();
-            }
-            if (postings.index(postings.count() - 1) > lastIndex) {
-                return found;
-            }
-        }
-        return found;
-    }
-
-    private List<Entry> readBackward(StreamKey stream, long version, long lastIndex, int bytesMax) {
-        List<Entry> found = new ArrayList<>();
-        long bytes = 0;
-        long upTo = version;
-        int max = bytesMax < FEW_BYTES ? FEW_POSTINGS_BACKWARD : POSTINGS_MAX;
-        while (found.isEmpty() || bytes < bytesMax) {
-            Postings postings = index.findStream(stream, upTo, Direction.BACKWARD, max);
-            if (postings.count() == 0) {
-                return found;
-            }
-            upTo = postings.version(postings.count() - 1) - 1;
-            for (Entry entry :
-                    read(stream, postings, lastIndex, (int) Math.max(1, bytesMax - bytes))) {
-                if (!found.isEmpty() && bytes >= bytesMax) {
-                    return found;
-                }
-                found.add(entry);
-                bytes += entry.lengthBytes();
-            }
-        }
-        return found;
-    }
-
-    /// Reads the entries of postings, and omits those of other streams with the same hash.
-    private List<Entry> read(StreamKey stream, Postings postings, long lastIndex, int bytesMax) {
-        List<Entry> found = new ArrayList<>();
-        long bytes = 0;
-        int next = 0;
-        while (next < postings.count() && (found.isEmpty() || bytes < bytesMax)) {
-            EntryLocations locations = new EntryLocations((int) (bytesMax - bytes));
-            while (next < postings.count() && locations.hasRoom()) {
-                long entryIndex = postings.index(next++);
-                if (entryIndex <= lastIndex) {
-                    index.findEntries(entryIndex, entryIndex, locations);
-                }
-            }
-            List<Entry> read = read(locations);
-            for (Entry entry : read) {
-                if (placeOf(stream, entry) >= 0) {
-                    found.add(entry);
-                    bytes += entry.lengthBytes();
-                }
-            }
-            if (read.size() < locations.count()) {
-                if (found.isEmpty()) {
-                    throw new StorageException(
-                            StorageException.Kind.DAMAGED, "an entry of " + stream + " is damaged");
-                }
-                return found;
-            }
-        }
-        return found;
-    }
-
-    private static int placeOf(StreamKey stream, Entry entry) {
-        return entry.hasEvents() ? entry.transaction().streams().indexOf(stream) : -1;
-    }
-
-    /// {@return the version after an entry's events of a stream}
-    private static long nextVersion(Entry entry, StreamKey stream) {
-        Transaction transaction = entry.transaction();
-        int place = placeOf(stream, entry);
-        return transaction.firstVersion(place) + transaction.eventCount(place);
+    @Override
+    public StreamPage streamPage(StreamKey stream, long version, long lastIndex, int bytesMax) {
+        return query(() -> streams.readForward(stream, version, lastIndex, bytesMax));
     }
 
     /// {@return the last version of a stream; −1 if it has no events}
     long lastVersion(StreamKey stream) {
-        return query(() -> {
-            List<Entry> last = readBackward(stream, Long.MAX_VALUE, Long.MAX_VALUE, 1);
-            return last.isEmpty() ? -1L : nextVersion(last.getFirst(), stream) - 1;
-        });
+        return query(() -> streams.lastVersion(stream));
     }
 
     // Searches and trims.

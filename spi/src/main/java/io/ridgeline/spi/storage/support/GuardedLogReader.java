@@ -8,6 +8,7 @@ import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.StorageException;
+import io.ridgeline.spi.storage.StreamPage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -81,6 +82,11 @@ public final class GuardedLogReader implements LogReader {
     public List<Entry> stream(
             StreamKey stream, long version, Direction direction, long lastIndex, int bytesMax) {
         return query(() -> reader.stream(stream, version, direction, lastIndex, bytesMax));
+    }
+
+    @Override
+    public StreamPage streamPage(StreamKey stream, long version, long lastIndex, int bytesMax) {
+        return query(() -> reader.streamPage(stream, version, lastIndex, bytesMax));
     }
 
     @Override

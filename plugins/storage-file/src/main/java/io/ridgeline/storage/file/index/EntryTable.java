@@ -72,6 +72,34 @@ final class EntryTable implements AutoCloseable {
         return new Block(find(logId, index));
     }
 
+    /// Adds the location of an entry, whose index is in the range of its log. It decodes only the
+    /// rows up to that entry, and keeps none, since the entries of a stream are rarely in the same
+    /// block.
+    void locate(int logId, long index, EntryLocations found) {
+        ByteBuffer content = find(logId, index).bytes();
+        long row = index - content.getLong(BlockReader.FIRST_SECOND);
+        try {
+            if (row >= Varints.get(content)) {
+                throw blocks.damaged("directory");
+            }
+            Varints.get(content); // the previous configuration
+            long end = Varints.get(content);
+            Varints.get(content); // the sequence
+            Varints.get(content); // the epoch
+            int length = 0;
+            for (int i = 0; i <= row; i++) {
+                length = (int) Varints.get(content);
+                end += Varints.getSigned(content) + length;
+                if ((Varints.get(content) & EPOCH_RISES) != 0) {
+                    Varints.get(content);
+                }
+            }
+            found.add(index, end - length, length, null);
+        } catch (BufferUnderflowException e) {
+            throw blocks.malformed(e);
+        }
+    }
+
     private BlockReader.Block find(int logId, long index) {
         BlockReader.Block found = blocks.find(logId, index);
         if (found == null) {

@@ -545,6 +545,45 @@ public final class PartitionIndex {
         return bucket.find(PostingKind.STREAMS, key, logId, version, ascending, max);
     }
 
+    /// Finds the entries of postings, which lie anywhere in the log, until the result is full.
+    ///
+    /// @param first the first posting to use
+    /// @param lastIndex later entries are omitted
+    /// @return the first posting that was not used
+    public int findPosted(Postings postings, int first, long lastIndex, EntryLocations found) {
+        int next = first;
+        while (next < postings.count() && found.hasRoom()) {
+            long firstInMemory;
+            SortedRunSet runs;
+            synchronized (lock) {
+                firstInMemory = tail.firstIndex();
+                for (;
+                        next < postings.count()
+                                && found.hasRoom()
+                                && postings.index(next) >= firstInMemory;
+                        next++) {
+                    long index = postings.index(next);
+                    if (index <= lastIndex && tail.contains(index)) {
+                        tail.addTo(found, index);
+                    }
+                }
+                runs = bucket.acquireRuns();
+            }
+            try (runs) {
+                for (;
+                        next < postings.count()
+                                && found.hasRoom()
+                                && postings.index(next) < firstInMemory;
+                        next++) {
+                    if (postings.index(next) <= lastIndex) {
+                        runs.locate(logId, postings.index(next), found);
+                    }
+                }
+            }
+        }
+        return next;
+    }
+
     // Searches and trims.
 
     /// {@return the first missing entry that may have events after a sequence; −1 if there is none}

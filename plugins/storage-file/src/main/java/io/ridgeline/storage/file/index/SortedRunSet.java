@@ -59,6 +59,18 @@ final class SortedRunSet implements AutoCloseable {
         return new Cursor(logId);
     }
 
+    /// Adds the location of a single entry, if there is one.
+    void locate(int logId, long index, EntryLocations found) {
+        for (int i = 0; i < runs.size(); i++) {
+            EntryTable table = runs.get(i).entries;
+            EntryTable.@Nullable Range range = table.range(logId);
+            if (range != null && index >= range.firstIndex() && index <= range.lastIndex()) {
+                table.locate(logId, index, found);
+                return;
+            }
+        }
+    }
+
     /// {@return the last index whose first sequence is not above a sequence; −1 if there is none}
     long indexOfSequence(int logId, long sequence) {
         for (int i = runs.size() - 1; i >= 0; i--) {

@@ -1,0 +1,157 @@
+package io.ridgeline.storage.file;
+
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.StorageException;
+import io.ridgeline.spi.storage.StreamPage;
+import io.ridgeline.storage.file.index.EntryLocations;
+import io.ridgeline.storage.file.index.PartitionIndex;
+import io.ridgeline.storage.file.index.Postings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/// Reads the streams of one log: finds their postings, then the locations of those entries, then
+/// the entries. Any thread may call it.
+final class StreamReader {
+    /// The number of postings that are looked up at a time.
+    private static final int POSTINGS_MAX = 512;
+
+    /// The same for queries that will probably need a single entry.
+    private static final int FEW_POSTINGS_FORWARD = 16;
+
+    private static final int FEW_POSTINGS_BACKWARD = 8;
+    private static final int FEW_BYTES = 4096;
+
+    private final PartitionIndex index;
+    private final Function<EntryLocations, List<Entry>> reader;
+
+    /// @param reader returns the entries before the first damaged one, and throws if that is the
+    ///   first
+    StreamReader(PartitionIndex index, Function<EntryLocations, List<Entry>> reader) {
+        this.index = index;
+        this.reader = reader;
+    }
+
+    StreamPage readForward(StreamKey stream, long version, long lastIndex, int bytesMax) {
+        Page page = new Page(stream, lastIndex, bytesMax);
+        long after = Math.max(version, 0) - 1;
+        if (version > 0) {
+            // The version may be in the middle of the entry that begins before it.
+            for (Entry before : readBackward(stream, version, lastIndex, 1)) {
+                long end = nextVersion(before, stream);
+                if (end > version) {
+                    page.add(before);
+                    after = end - 1;
+                }
+            }
+        }
+        int max = bytesMax < FEW_BYTES ? FEW_POSTINGS_FORWARD : POSTINGS_MAX;
+        while (page.hasRoom()) {
+            Postings postings = index.findStream(stream, after, Direction.FORWARD, max);
+            if (!page.addAll(postings)) {
+                break;
+            }
+            if (postings.count() < max || postings.index(postings.count() - 1) > lastIndex) {
+                return new StreamPage(page.entries, true);
+            }
+            after = postings.version(postings.count() - 1);
+        }
+        return new StreamPage(page.entries, false);
+    }
+
+    List<Entry> readBackward(StreamKey stream, long version, long lastIndex, int bytesMax) {
+        Page page = new Page(stream, lastIndex, bytesMax);
+        long upTo = version;
+        int max = bytesMax < FEW_BYTES ? FEW_POSTINGS_BACKWARD : POSTINGS_MAX;
+        while (upTo >= 0 && page.hasRoom()) {
+            Postings postings = index.findStream(stream, upTo, Direction.BACKWARD, max);
+            if (!page.addAll(postings) || postings.count() < max) {
+                break;
+            }
+            upTo = postings.version(postings.count() - 1) - 1;
+        }
+        return page.entries;
+    }
+
+    /// {@return the last version of a stream; −1 if it has no events}
+    long lastVersion(StreamKey stream) {
+        List<Entry> last = readBackward(stream, Long.MAX_VALUE, Long.MAX_VALUE, 1);
+        return last.isEmpty() ? -1L : nextVersion(last.getFirst(), stream) - 1;
+    }
+
+    private static int placeOf(StreamKey stream, Entry entry) {
+        return entry.hasEvents() ? entry.transaction().streams().indexOf(stream) : -1;
+    }
+
+    /// {@return the version after an entry's events of a stream}
+    private static long nextVersion(Entry entry, StreamKey stream) {
+        Transaction transaction = entry.transaction();
+        int place = placeOf(stream, entry);
+        return transaction.firstVersion(place) + transaction.eventCount(place);
+    }
+
+    /// The result of a query so far.
+    private final class Page {
+        private final StreamKey stream;
+        private final long lastIndex;
+        private final int bytesMax;
+        private final List<Entry> entries = new ArrayList<>();
+        private long bytes;
+
+        Page(StreamKey stream, long lastIndex, int bytesMax) {
+            this.stream = stream;
+            this.lastIndex = lastIndex;
+            this.bytesMax = bytesMax;
+        }
+
+        boolean hasRoom() {
+            return entries.isEmpty() || bytes < bytesMax;
+        }
+
+        void add(Entry entry) {
+            entries.add(entry);
+            bytes += entry.lengthBytes();
+        }
+
+        /// Adds the entries of postings, and omits those of other streams with the same hash.
+        ///
+        /// @return false if the page ends before the last of them, because it is full or an entry
+        ///   is damaged
+        boolean addAll(Postings postings) {
+            int next = 0;
+            while (next < postings.count()) {
+                if (!hasRoom()) {
+                    return false;
+                }
+                EntryLocations locations = new EntryLocations((int) Math.max(1, bytesMax - bytes));
+                next = index.findPosted(postings, next, lastIndex, locations);
+                List<Entry> read;
+                try {
+                    read = reader.apply(locations);
+                } catch (StorageException e) {
+                    if (entries.isEmpty() || e.kind() != StorageException.Kind.DAMAGED) {
+                        throw e;
+                    }
+                    return false;
+                }
+                for (Entry entry : read) {
+                    if (placeOf(stream, entry) >= 0) {
+                        add(entry);
+                    }
+                }
+                if (read.size() < locations.count()) {
+                    if (entries.isEmpty()) {
+                        throw new StorageException(
+                                StorageException.Kind.DAMAGED,
+                                "an entry of " + stream + " is damaged");
+                    }
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+}
