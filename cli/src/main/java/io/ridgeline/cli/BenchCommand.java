@@ -3,9 +3,12 @@ package io.ridgeline.cli;
 import io.ridgeline.cli.bench.Bench;
 import io.ridgeline.cli.bench.BenchReport;
 import io.ridgeline.cli.bench.BenchResult;
+import io.ridgeline.cli.bench.CommandsBench;
+import io.ridgeline.cli.bench.CommandsRow;
 import io.ridgeline.cli.bench.DevNodeControl;
 import io.ridgeline.cli.bench.MixedBench;
 import io.ridgeline.cli.json.JsonLines;
+import io.ridgeline.cli.load.PostgresUrl;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +34,10 @@ import picocli.CommandLine.Spec;
         description = "Measure the throughput and latency of a cluster.",
         footer = {
             "",
+            "commands: each caller loads a stream, and appends one event at the version that",
+            "         it has read; then the same with the client's cache of states. Unless",
+            "         given, there are 1, 16 and 64 callers, and 25,600 streams of 20 events",
+            "         after a warm-up of 60 s.",
             "append:  each caller appends one event at a time, without a thread of its own",
             "         unless --blocking is given.",
             "bulk:    transactions of --batch events, with very many in flight.",
@@ -57,7 +64,8 @@ final class BenchCommand implements Callable<Integer> {
         bulk,
         read,
         streams,
-        mixed
+        mixed,
+        commands
     }
 
     private static final double WARM_UP_SECONDS = 3;
@@ -71,7 +79,7 @@ final class BenchCommand implements Callable<Integer> {
     @Mixin ServerOptions server = new ServerOptions();
 
     @Parameters(
-            paramLabel = "append|bulk|read|streams|mixed",
+            paramLabel = "append|bulk|read|streams|mixed|commands",
             arity = "0..1",
             description = "What to measure.")
     What what = What.append;
@@ -121,7 +129,8 @@ final class BenchCommand implements Callable<Integer> {
             names = "--events",
             paramLabel = "N",
             defaultValue = "100",
-            description = "For streams: the number of events in each (${DEFAULT-VALUE}).")
+            description =
+                    "For streams and commands: the number of events in each (${DEFAULT-VALUE}).")
     int events = 100;
 
     @Option(
@@ -159,6 +168,20 @@ final class BenchCommand implements Callable<Integer> {
             description = "For --report: the folder of 'ridgeline dev' (./cluster).")
     Path devFolder = Path.of("cluster");
 
+    @Option(
+            names = "--postgres",
+            paramLabel = "URL",
+            description =
+                    "For commands: a JDBC URL of PostgreSQL, to measure a plain table in turns. It is created and dropped. The password can be in PGPASSWORD.")
+    @Nullable String postgres;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "3",
+            description = "For commands: the number of turns for each median (${DEFAULT-VALUE}).")
+    int rounds = 3;
+
     @SuppressWarnings("NullAway.Init") // set by picocli
     BenchCommand() {}
 
@@ -186,6 +209,7 @@ final class BenchCommand implements Callable<Integer> {
                     !spec.commandLine().getParseResult().hasMatchedOption("--callers") && !blocking,
                     "--rate has no callers that wait for answers: omit --callers and --blocking");
         }
+        CommandsBench.Settings commands = what == What.commands ? commandSettings() : null;
         Terminal terminal = ridgeline.terminal();
         try (RidgelineClient probe = server.connect(terminal)) {
             // Fails at once if no server is reachable, instead of counting errors.
@@ -195,6 +219,10 @@ final class BenchCommand implements Callable<Integer> {
         try (RidgelineClient client = server.connectPatiently(terminal)) {
             if (report != null) {
                 writeReport(report, client, warmUpSeconds, terminal);
+                return 0;
+            }
+            if (commands != null) {
+                measureCommands(commands, client, terminal);
                 return 0;
             }
             results = measure(client, warmUpSeconds);
@@ -212,7 +240,7 @@ final class BenchCommand implements Callable<Integer> {
     private void requireMatchingOptions() {
         require(
                 (report == null) == spec.commandLine().getParseResult().hasMatchedPositional(0),
-                "give either one of append, bulk, read, streams and mixed, or --report");
+                "give either one of append, bulk, read, streams, mixed and commands, or --report");
         require(
                 report == null
                         || !hasAny(
@@ -227,6 +255,9 @@ final class BenchCommand implements Callable<Integer> {
         require(
                 what == What.mixed || !hasAny("--reads", "--subscribers"),
                 "--reads and --subscribers work with mixed only");
+        require(
+                what == What.commands || !hasAny("--postgres", "--rounds"),
+                "--postgres and --rounds work with commands only");
         require(what != What.mixed || rate != null, "mixed needs --rate");
         require(
                 reads == null || (reads >= 0 && reads <= 1_000_000),
@@ -234,6 +265,46 @@ final class BenchCommand implements Callable<Integer> {
         require(
                 subscribers >= 0 && subscribers <= 1_000,
                 "--subscribers must be a number from 0 to 1000");
+    }
+
+    private CommandsBench.Settings commandSettings() {
+        List<Integer> counts = hasAny("--callers") ? List.of(callers) : List.of(1, 16, 64);
+        int streamCount = hasAny("--streams") ? streams : 25_600;
+        require(
+                !hasAny("--blocking", "--batch"),
+                "--blocking and --batch do not work with commands");
+        require(callers <= 1_000, "--callers must be at most 1000 for commands");
+        require(
+                streamCount >= counts.getLast(),
+                "--streams must be at least %d, since each caller has streams of its own"
+                        .formatted(counts.getLast()));
+        require(rounds > 0 && rounds <= 1_000, "--rounds must be a number from 1 to 1000");
+        return new CommandsBench.Settings(
+                counts,
+                streamCount,
+                hasAny("--events") ? events : 20,
+                size,
+                warmUp == null ? 60 : warmUp,
+                seconds,
+                rounds);
+    }
+
+    private void measureCommands(
+            CommandsBench.Settings settings, RidgelineClient client, Terminal terminal)
+            throws IOException, InterruptedException {
+        PostgresUrl database =
+                postgres == null
+                        ? null
+                        : new PostgresUrl(
+                                postgres,
+                                terminal.environment("PGPASSWORD", ""),
+                                "the database of --postgres");
+        List<CommandsRow> rows = new CommandsBench(settings).measure(client, database);
+        if (common.json) {
+            rows.forEach(row -> printFields(row.fields(), terminal));
+        } else {
+            CommandsBenchTable.print(rows, terminal);
+        }
     }
 
     private boolean hasAny(String... options) {
@@ -307,6 +378,7 @@ final class BenchCommand implements Callable<Integer> {
             case bulk -> List.of(bench.bulk(batch));
             case read -> List.of(bench.read());
             case streams -> bench.readStreams(events);
+            case commands -> throw new IllegalStateException("commands have rows of their own");
             case mixed -> {
                 int appends = Objects.requireNonNull(rate);
                 yield new MixedBench(client, size, streams)

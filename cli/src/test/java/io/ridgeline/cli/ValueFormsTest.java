@@ -147,7 +147,8 @@ class ValueFormsTest {
                     "TYPE",
                     "VERSION",
                     "ZONE",
-                    "append|bulk|read|streams|mixed",
+                    "URL",
+                    "append|bulk|read|streams|mixed|commands",
                     "s|ms|us|ns");
 
     private static final String NATIVE =

@@ -44,6 +44,10 @@ public final class AppendResult {
         return response().getPosition().getPartition();
     }
 
+    int history() {
+        return response().getPosition().getHistory();
+    }
+
     /// {@return the sequence of the first event in the partition; the others follow without gaps}
     public long firstSequence() {
         return response().getFirstSequence();

@@ -47,6 +47,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -81,9 +82,9 @@ import org.jspecify.annotations.Nullable;
 /// one. It ignores addresses that turn out to lead elsewhere. If none is left, calls fail with
 /// [ErrorCode#WRONG_CLUSTER].
 ///
-/// The appends of all threads share one connection per node and travel in batches. The client
-/// retries them with the same event ids, at the same or another server, until the timeout. So an
-/// append takes effect once, or fails with a [RidgelineException] whose
+/// The appends and short reads of all threads share one connection per node and travel in batches.
+/// The client retries appends with the same event ids, at the same or another server, until the
+/// timeout. So an append takes effect once, or fails with a [RidgelineException] whose
 /// [RidgelineException#outcome] says whether it may have taken effect.
 ///
 /// All queues are limited: see [Builder#inFlightBytesMax]. A single thread does all network work.
@@ -222,6 +223,17 @@ public final class RidgelineClient implements AutoCloseable {
     /// @param source the events to subscribe to
     public SubscriptionBuilder subscribe(Source source) {
         return new SubscriptionBuilder(feeds, source);
+    }
+
+    /// Starts to build the loop that loads an aggregate, decides, and appends.
+    ///
+    /// @param <S> the type of the state, which must be immutable
+    /// @param initial the state of a stream without events
+    /// @param evolve returns the state after an event; it is not called for
+    ///   [skipped][RecordedEvent#isSkipped] ones
+    /// @return the builder
+    public <S> Aggregates.Builder<S> aggregates(S initial, BiFunction<S, RecordedEvent, S> evolve) {
+        return new Aggregates.Builder<>(this, initial, evolve);
     }
 
     /// {@return the queries on the events of a partition key}
@@ -552,9 +564,9 @@ public final class RidgelineClient implements AutoCloseable {
 
         /// Logs in with tokens that expire.
         ///
-        /// @param source returns a valid token, without blocking; called for each call to a server.
-        ///   When a token expires, the server ends long calls, and the client repeats them with the
-        ///   next one.
+        /// @param source returns a valid token, without blocking; called for each read, and for
+        ///   each other call to a server. When a token expires, the server ends long calls, and the
+        ///   client repeats them with the next one.
         public Builder token(Supplier<String> source) {
             token = source;
             return this;

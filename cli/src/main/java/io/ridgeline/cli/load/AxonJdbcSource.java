@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /// Reads a snapshot of the table of events that Axon Framework 4 keeps in PostgreSQL, through JPA
 /// or JDBC. The README of `adapters/axon4` defines the result.
@@ -55,20 +54,7 @@ public final class AxonJdbcSource implements EventSource {
             throws IOException {
         this.table = table;
         this.context = context;
-        PGSimpleDataSource database = new PGSimpleDataSource();
-        try {
-            database.setUrl(url);
-            if (!password.isEmpty()) {
-                database.setPassword(password);
-            }
-            connection = database.getConnection();
-        } catch (IllegalArgumentException _) {
-            // Its message repeats the URL, which may contain a password.
-            throw new IOException(
-                    "the source is not a URL like jdbc:postgresql://HOST/DATABASE?user=NAME");
-        } catch (SQLException e) {
-            throw new IOException("cannot connect to the source: " + e.getMessage(), e);
-        }
+        connection = new PostgresUrl(url, password, "the source").connect();
     }
 
     @Override

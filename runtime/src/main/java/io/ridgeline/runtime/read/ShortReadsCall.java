@@ -42,7 +42,7 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
 
     /// The size at which a response is sent, so that the client handles it while the next one is
     /// written.
-    private static final int RESPONSE_BYTES = 128 << 10;
+    private static final int RESPONSE_BYTES = 96 << 10;
 
     /// The threads that serve the reads of all calls.
     ///

@@ -2,6 +2,7 @@ package io.ridgeline.spi.event;
 
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
+import io.ridgeline.spi.codec.MalformedDataException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -28,7 +29,13 @@ public final class Events {
     /// The number of events so far, by the position of their stream.
     private final int[] seen;
 
+    private final int typeCount;
+    private final int contentTypeCount;
     private int place = -1;
+
+    /// The position of the next field, while an event is decoded.
+    private int at;
+
     private int end;
 
     private int idOffset;
@@ -50,6 +57,8 @@ public final class Events {
         this.transaction = transaction;
         this.bytes = transaction.bytes();
         this.seen = new int[transaction.streams().size()];
+        this.typeCount = transaction.types().size();
+        this.contentTypeCount = transaction.contentTypes().size();
         this.end = transaction.eventsOffset();
     }
 
@@ -61,32 +70,69 @@ public final class Events {
             return false;
         }
         place++;
-        ByteReader in = new ByteReader(bytes, end, transaction.endOffset());
-        int bodyLength = in.count(1);
-        int bodyEnd = in.position() + bodyLength;
-        in = new ByteReader(bytes, in.position(), bodyEnd);
-        idOffset = in.position();
-        in.skip(2 * Long.BYTES);
-        streamPlace = in.place(transaction.streams().size());
-        typePlace = in.place(transaction.types().size());
-        contentTypePlace = in.place(transaction.contentTypes().size());
-        createdDelta = in.zigzag();
-        schemaId = (int) in.varint();
-        contentOffset = in.position();
-        tagCount = in.count(2);
-        tagsOffset = in.position();
-        for (int i = 0; i < 2 * tagCount; i++) {
-            in.skip(in.count(1));
+        at = end;
+        end = transaction.endOffset();
+        int bodyLength = length();
+        end = at + bodyLength;
+        idOffset = at;
+        at += 2 * Long.BYTES;
+        streamPlace = place(seen.length);
+        typePlace = place(typeCount);
+        contentTypePlace = place(contentTypeCount);
+        long zigzag = varint();
+        createdDelta = zigzag >>> 1 ^ -(zigzag & 1);
+        schemaId = (int) varint();
+        contentOffset = at;
+        tagCount = length();
+        tagsOffset = at;
+        for (long i = 0; i < 2L * tagCount; i++) {
+            int length = length();
+            at += length;
         }
-        metadataLength = in.count(1);
-        metadataOffset = in.position();
-        in.skip(metadataLength);
-        dataLength = in.count(1);
-        dataOffset = in.position();
-        in.skip(dataLength);
+        metadataLength = length();
+        metadataOffset = at;
+        at += metadataLength;
+        dataLength = length();
+        dataOffset = at;
         versionInStream = seen[streamPlace]++;
-        end = bodyEnd;
         return true;
+    }
+
+    // Every read passes here twice for each event, so the fields are decoded without a ByteReader.
+
+    private long varint() {
+        long value = 0;
+        for (int shift = 0; shift < Long.SIZE && at < end; shift += 7) {
+            byte next = bytes[at++];
+            value |= (next & 0x7FL) << shift;
+            if (next >= 0) {
+                return value;
+            }
+        }
+        throw new MalformedDataException("number cut off, or longer than 64 bits");
+    }
+
+    /// {@return the next number, which does not exceed the bytes after it}
+    private int length() {
+        long value = varint();
+        return atMost(value, end - at);
+    }
+
+    /// {@return the next number, which is a position in a list}
+    private int place(int size) {
+        return atMost(varint(), size - 1);
+    }
+
+    private static int atMost(long value, int max) {
+        if (value < 0 || value > max) {
+            throw tooLarge(value, max);
+        }
+        return (int) value;
+    }
+
+    private static MalformedDataException tooLarge(long value, int max) {
+        return new MalformedDataException(
+                "number " + Long.toUnsignedString(value) + " where at most " + max + " fits");
     }
 
     int end() {

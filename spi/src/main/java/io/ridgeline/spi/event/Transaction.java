@@ -89,9 +89,9 @@ public final class Transaction {
         for (String name : names) {
             keys.add(new StreamKey(partitionKey, name));
         }
-        streams = Collections.unmodifiableList(keys);
-        types = Collections.unmodifiableList(in.strings());
-        contentTypes = in.strings();
+        streams = streamCount == 1 ? List.of(keys.getFirst()) : Collections.unmodifiableList(keys);
+        types = names(in);
+        contentTypes = names(in);
         eventCount = in.count(1);
         eventsOffset = in.position();
         checkEvents();
@@ -110,6 +110,19 @@ public final class Transaction {
         contentTypes = encoder.contentTypes.list();
         eventCount = encoder.events.size();
         eventsOffset = encoder.eventsOffset;
+    }
+
+    /// Most transactions have a single name of each kind.
+    private static List<String> names(ByteReader in) {
+        int count = in.count(1);
+        if (count == 1) {
+            return List.of(in.string());
+        }
+        String[] names = new String[count];
+        for (int i = 0; i < count; i++) {
+            names[i] = in.string();
+        }
+        return List.of(names);
     }
 
     private void checkEvents() {

@@ -65,7 +65,8 @@ final class EntryReader {
     /// @return the entries before the first one that is damaged; all if none is
     List<Entry> read(PartitionId partition, int logId, EntryLocations locations) {
         List<Entry> found = new ArrayList<>(locations.count());
-        int next = 0;
+        readMapped(partition, locations, found);
+        int next = found.size();
         while (next < locations.count()) {
             @Nullable Entry cached = locations.entry(next);
             if (cached != null) {
@@ -87,6 +88,21 @@ final class EntryReader {
             next += read;
         }
         return found;
+    }
+
+    /// Reads the first entries, as far as they are intact and in mapped segments. They are copied
+    /// in one go, however scattered they are, so that the processor waits for several of them at
+    /// once.
+    private void readMapped(PartitionId partition, EntryLocations locations, List<Entry> found) {
+        ByteBuffer bytes = segments.copyMapped(locations, READ_BYTES_MAX);
+        for (int i = 0, offset = 0; offset < bytes.limit(); offset += locations.length(i++)) {
+            @Nullable Entry entry =
+                    decode(partition, bytes, offset, locations.length(i), locations.index(i));
+            if (entry == null) {
+                return;
+            }
+            found.add(entry);
+        }
     }
 
     /// {@return the end of the group that begins at `start` and is read at once}

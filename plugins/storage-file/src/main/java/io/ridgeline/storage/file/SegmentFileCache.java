@@ -3,16 +3,21 @@ package io.ridgeline.storage.file;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.disk.Mapping;
+import io.ridgeline.storage.file.index.EntryLocations;
 import io.ridgeline.storage.file.manifest.Manifest;
 import io.ridgeline.storage.file.segment.CompactedFile;
 import io.ridgeline.storage.file.segment.Location;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// all other work (decision 12).
 final class SegmentFileCache implements AutoCloseable {
     private static final int FILES_MAX = 256;
+    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private static final class OpenFile {
         final DiskFile file;
@@ -48,6 +54,10 @@ final class SegmentFileCache implements AutoCloseable {
                 // The number of mappings is limited. The file can be read without one.
                 hasMappingFailed = true;
             }
+        }
+
+        boolean hasMapped(long offset, int length) {
+            return compacted == null && mapped != null && offset + length <= mapped.byteSize();
         }
 
         int read(ByteBuffer to, int offset) throws IOException {
@@ -118,6 +128,68 @@ final class SegmentFileCache implements AutoCloseable {
             if (!isReplaced) {
                 return count;
             }
+        }
+    }
+
+    /// Copies the first entries of a result, as far as they are in mapped segments that are not
+    /// compacted.
+    ///
+    /// @return their unchecked bytes, one after the other; empty if a page cannot be read
+    ByteBuffer copyMapped(EntryLocations locations, int bytesMax) {
+        List<OpenFile> sources = new ArrayList<>(locations.count());
+        int bytes = acquireMapped(locations, bytesMax, sources);
+        if (sources.isEmpty()) {
+            return NOTHING;
+        }
+        try {
+            return Mapping.access(() -> copy(locations, sources, new byte[bytes]));
+        } catch (IOException e) {
+            // Reading the entries one by one finds the damaged one.
+            return NOTHING;
+        } finally {
+            releaseAll(sources);
+        }
+    }
+
+    /// {@return the size of the entries whose files were added to `sources`}
+    private synchronized int acquireMapped(
+            EntryLocations locations, int bytesMax, List<OpenFile> sources) {
+        int bytes = 0;
+        for (int i = 0; i < locations.count() && locations.entry(i) == null && !closed; i++) {
+            long location = locations.location(i);
+            int length = locations.length(i);
+            @Nullable OpenFile file =
+                    location == Location.MISSING ? null : files.get(Location.segment(location));
+            if (file == null
+                    || length > bytesMax - bytes
+                    || !file.hasMapped(Location.offset(location), length)) {
+                break;
+            }
+            file.users++;
+            sources.add(file);
+            bytes += length;
+        }
+        return bytes;
+    }
+
+    private static ByteBuffer copy(EntryLocations locations, List<OpenFile> sources, byte[] to) {
+        int at = 0;
+        for (int i = 0; i < sources.size(); i++) {
+            MemorySegment.copy(
+                    Objects.requireNonNull(sources.get(i).mapped),
+                    ValueLayout.JAVA_BYTE,
+                    Location.offset(locations.location(i)),
+                    to,
+                    at,
+                    locations.length(i));
+            at += locations.length(i);
+        }
+        return ByteBuffer.wrap(to);
+    }
+
+    private synchronized void releaseAll(List<OpenFile> sources) {
+        for (OpenFile file : sources) {
+            release(file);
         }
     }
 

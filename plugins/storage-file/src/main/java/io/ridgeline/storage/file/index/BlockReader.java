@@ -107,7 +107,9 @@ final class BlockReader implements AutoCloseable {
     }
 
     private ByteBuffer copy(long offset, int length) {
-        return ByteBuffer.wrap(bytes.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
+        byte[] copy = new byte[length];
+        MemorySegment.copy(bytes, ValueLayout.JAVA_BYTE, offset, copy, 0, length);
+        return ByteBuffer.wrap(copy);
     }
 
     static int checksum(ByteBuffer content) {
@@ -216,7 +218,9 @@ final class BlockReader implements AutoCloseable {
             throw damaged("block " + number);
         }
         ByteBuffer whole = copy(at, HEADER_BYTES + length);
-        if (whole.getInt(0) != checksum(whole.slice(4, HEADER_BYTES - 4 + length))) {
+        CRC32C crc = new CRC32C();
+        crc.update(whole.array(), whole.arrayOffset() + 4, HEADER_BYTES - 4 + length);
+        if (whole.getInt(0) != (int) crc.getValue()) {
             throw damaged("block " + number);
         }
         if (whole.getLong(FIRST_KEY) != bytes.get(LONG, entry)

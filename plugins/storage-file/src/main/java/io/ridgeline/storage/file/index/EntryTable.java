@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -19,7 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// It has one row for each entry, and of each log a range of consecutive indexes. A block contains
 /// entries of a single log.
 final class EntryTable implements AutoCloseable {
-    private static final int BLOCK_ROWS = 128;
+    /// A read of a stream verifies and decodes a block for each of its entries, so blocks are
+    /// small.
+    private static final int BLOCK_ROWS = 32;
+
+    /// The size of the blocks that release 7dbcdf86 writes. Each release reads both.
+    private static final int LARGE_BLOCK_ROWS = 128;
 
     // Flags of a row, in the bits below the number of its events.
     private static final int CONFIGURATION = 1;
@@ -28,6 +34,13 @@ final class EntryTable implements AutoCloseable {
 
     private final BlockReader blocks;
     private final SortedMap<Integer, Range> ranges = new TreeMap<>();
+
+    // By the position of a log in the table. All of its blocks but the last are full.
+    private final int[] logIds;
+    private final Range[] rangesInOrder;
+    private final long[] firstBlocks;
+
+    private final int blockRows;
 
     /// The entries of one log in a table. Both indexes are inclusive; `nextSequence` follows the
     /// last event.
@@ -49,6 +62,20 @@ final class EntryTable implements AutoCloseable {
                             summary.getLong());
             ranges.put(range.logId, range);
         }
+        logIds = ranges.keySet().stream().mapToInt(Integer::intValue).toArray();
+        rangesInOrder = ranges.values().toArray(Range[]::new);
+        long[] small = firstBlocks(rangesInOrder, BLOCK_ROWS);
+        blockRows = small[logIds.length] == blocks.blockCount() ? BLOCK_ROWS : LARGE_BLOCK_ROWS;
+        firstBlocks = firstBlocks(rangesInOrder, blockRows);
+    }
+
+    /// {@return the number of the first block of each range, and at last the number of all blocks}
+    private static long[] firstBlocks(Range[] ranges, int blockRows) {
+        long[] first = new long[ranges.length + 1];
+        for (int i = 0; i < ranges.length; i++) {
+            first[i + 1] = first[i] + (ranges[i].lastIndex - ranges[i].firstIndex) / blockRows + 1;
+        }
+        return first;
     }
 
     Collection<Range> ranges() {
@@ -72,40 +99,61 @@ final class EntryTable implements AutoCloseable {
         return new Block(find(logId, index));
     }
 
-    /// Adds the location of an entry, whose index is in the range of its log. It decodes only the
-    /// rows up to that entry, and keeps none, since the entries of a stream are rarely in the same
-    /// block.
-    void locate(int logId, long index, EntryLocations found) {
-        ByteBuffer content = find(logId, index).bytes();
-        long row = index - content.getLong(BlockReader.FIRST_SECOND);
+    /// Adds the location of an entry. It decodes only the rows up to that entry, and keeps none,
+    /// since the entries of a stream are rarely in the same block.
+    ///
+    /// @return false if the entry is not in this table
+    boolean locate(int logId, long index, EntryLocations found) {
+        int place = Arrays.binarySearch(logIds, logId);
+        if (place < 0
+                || index < rangesInOrder[place].firstIndex
+                || index > rangesInOrder[place].lastIndex) {
+            return false;
+        }
+        ByteBuffer block = read(place, index).bytes();
+        long row = index - block.getLong(BlockReader.FIRST_SECOND);
+        BlockContent content = new BlockContent(block);
         try {
-            if (row >= Varints.get(content)) {
+            if (row >= content.unsigned()) {
                 throw blocks.damaged("directory");
             }
-            Varints.get(content); // the previous configuration
-            long end = Varints.get(content);
-            Varints.get(content); // the sequence
-            Varints.get(content); // the epoch
+            content.unsigned(); // the previous configuration
+            long end = content.unsigned();
+            content.unsigned(); // the sequence
+            content.unsigned(); // the epoch
             int length = 0;
             for (int i = 0; i <= row; i++) {
-                length = (int) Varints.get(content);
-                end += Varints.getSigned(content) + length;
-                if ((Varints.get(content) & EPOCH_RISES) != 0) {
-                    Varints.get(content);
+                length = (int) content.unsigned();
+                end += content.signed() + length;
+                if ((content.unsigned() & EPOCH_RISES) != 0) {
+                    content.unsigned();
                 }
             }
             found.add(index, end - length, length, null);
+            return true;
         } catch (BufferUnderflowException e) {
             throw blocks.malformed(e);
         }
     }
 
     private BlockReader.Block find(int logId, long index) {
-        BlockReader.Block found = blocks.find(logId, index);
-        if (found == null) {
+        return read(Arrays.binarySearch(logIds, logId), index);
+    }
+
+    /// {@return the block with an entry of the log at a position}
+    private BlockReader.Block read(int place, long index) {
+        long distance = index - rangesInOrder[place].firstIndex;
+        long number = firstBlocks[place] + distance / blockRows;
+        if (number >= blocks.blockCount()) {
             throw blocks.damaged("directory");
         }
-        return found;
+        BlockReader.Block block = blocks.block(number);
+        if (block.bytes().getLong(BlockReader.FIRST_KEY) != logIds[place]
+                || block.bytes().getLong(BlockReader.FIRST_SECOND)
+                        != index - distance % blockRows) {
+            throw blocks.damaged("directory");
+        }
+        return block;
     }
 
     /// {@return the last index whose first sequence is not above a sequence; −1 if there is none}
@@ -166,37 +214,37 @@ final class EntryTable implements AutoCloseable {
         final boolean[] isConfiguration;
 
         private Block(BlockReader.Block encoded) {
-            ByteBuffer content = encoded.bytes();
-            logId = (int) content.getLong(BlockReader.FIRST_KEY);
-            firstIndex = content.getLong(BlockReader.FIRST_SECOND);
+            logId = (int) encoded.bytes().getLong(BlockReader.FIRST_KEY);
+            firstIndex = encoded.bytes().getLong(BlockReader.FIRST_SECOND);
+            BlockContent content = new BlockContent(encoded.bytes());
             try {
-                count = (int) Varints.get(content);
+                count = (int) content.unsigned();
                 locations = new long[count];
                 lengths = new int[count];
                 eventCounts = new int[count];
                 firstSequences = new long[count];
                 epochs = new long[count];
                 isConfiguration = new boolean[count];
-                previousConfiguration = Varints.getSigned(content);
+                previousConfiguration = content.signed();
                 readRows(content);
             } catch (BufferUnderflowException e) {
                 throw blocks.malformed(e);
             }
         }
 
-        private void readRows(ByteBuffer content) {
-            long end = Varints.get(content);
-            long sequence = Varints.get(content);
-            long epoch = Varints.get(content);
+        private void readRows(BlockContent content) {
+            long end = content.unsigned();
+            long sequence = content.unsigned();
+            long epoch = content.unsigned();
             for (int row = 0; row < count; row++) {
-                lengths[row] = (int) Varints.get(content);
-                locations[row] = end + Varints.getSigned(content);
+                lengths[row] = (int) content.unsigned();
+                locations[row] = end + content.signed();
                 end = locations[row] + lengths[row];
-                long header = Varints.get(content);
+                long header = content.unsigned();
                 eventCounts[row] = (int) (header >>> FLAG_BITS);
                 isConfiguration[row] = (header & CONFIGURATION) != 0;
                 if ((header & EPOCH_RISES) != 0) {
-                    epoch += Varints.get(content);
+                    epoch += content.unsigned();
                 }
                 epochs[row] = epoch;
                 firstSequences[row] = sequence;

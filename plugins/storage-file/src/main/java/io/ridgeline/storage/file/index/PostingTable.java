@@ -18,6 +18,10 @@ import java.nio.ByteBuffer;
 /// | without versions | log index of the entry | – |
 final class PostingTable implements AutoCloseable {
     private static final int BLOCK_ROWS = 128;
+
+    /// Each read of a stream decodes a block in every run.
+    private static final int STREAM_BLOCK_ROWS = 32;
+
     private static final int DROPPED_BITS = 64 - Hashes.STORED_BITS;
 
     private final BlockReader blocks;
@@ -153,7 +157,7 @@ final class PostingTable implements AutoCloseable {
         long third;
         private long nextBlock;
         private int left;
-        private ByteBuffer content = ByteBuffer.allocate(0);
+        private BlockContent content = BlockContent.EMPTY;
 
         private Cursor() {}
 
@@ -163,9 +167,9 @@ final class PostingTable implements AutoCloseable {
 
         private void begin(BlockReader.Block block) {
             nextBlock = block.number() + 1;
-            content = block.bytes();
-            left = (int) Varints.get(content);
-            key = content.getLong(BlockReader.FIRST_KEY);
+            content = new BlockContent(block.bytes());
+            left = (int) content.unsigned();
+            key = block.bytes().getLong(BlockReader.FIRST_KEY);
             second = 0;
             third = 0;
         }
@@ -197,15 +201,15 @@ final class PostingTable implements AutoCloseable {
 
         private void readRow() {
             try {
-                long step = Varints.get(content);
+                long step = content.unsigned();
                 if (step != 0) {
                     key += step << DROPPED_BITS;
                     second = 0;
                     third = 0;
                 }
-                second += Varints.get(content);
+                second += content.unsigned();
                 if (hasVersions) {
-                    third += Varints.getSigned(content);
+                    third += content.signed();
                 }
             } catch (BufferUnderflowException e) {
                 throw blocks.malformed(e);
@@ -221,6 +225,7 @@ final class PostingTable implements AutoCloseable {
         private final DiskFile file;
         private final BlockWriter out;
         private final boolean hasVersions;
+        private final int blockRows;
         private final ByteBuffer rows = ByteBuffer.allocate(BLOCK_ROWS * ROW_BYTES_MAX);
         private final ByteBuffer content = ByteBuffer.allocate(BLOCK_ROWS * ROW_BYTES_MAX + 10);
         private int count;
@@ -236,6 +241,7 @@ final class PostingTable implements AutoCloseable {
             this.file = disk.open(path, true);
             file.truncate(0);
             this.out = new BlockWriter(file, rowsMax);
+            this.blockRows = kind == PostingKind.STREAMS ? STREAM_BLOCK_ROWS : BLOCK_ROWS;
             this.hasVersions = kind.hasVersions;
         }
 
@@ -265,7 +271,7 @@ final class PostingTable implements AutoCloseable {
             lastKey = key;
             lastSecond = second;
             lastThird = third;
-            if (++count == BLOCK_ROWS) {
+            if (++count == blockRows) {
                 endBlock();
             }
         }

@@ -62,10 +62,7 @@ final class SortedRunSet implements AutoCloseable {
     /// Adds the location of a single entry, if there is one.
     void locate(int logId, long index, EntryLocations found) {
         for (int i = 0; i < runs.size(); i++) {
-            EntryTable table = runs.get(i).entries;
-            EntryTable.@Nullable Range range = table.range(logId);
-            if (range != null && index >= range.firstIndex() && index <= range.lastIndex()) {
-                table.locate(logId, index, found);
+            if (runs.get(i).entries.locate(logId, index, found)) {
                 return;
             }
         }

@@ -1,0 +1,296 @@
+package io.ridgeline.client;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/// Runs commands on one kind of aggregate: loads the state of a stream, decides, and appends at the
+/// version that the decision has seen. After a conflict it reads the missing events, and decides
+/// again.
+///
+/// ```java
+/// Aggregates<Account> accounts = client.aggregates(Account.NEW, Account::apply).build();
+/// accounts.execute("account-alice", account -> List.of(account.withdraw(30)));
+/// ```
+///
+/// The states that were used last stay in memory, so a command on one of them takes a single round
+/// trip. An outdated state does no harm: its append conflicts, and a refusal counts only after a
+/// linearizable read has found no newer events. However, the cache does not notice changes of past
+/// events, such as a skipped event or a restore: [#clearCache] then.
+///
+/// Thread-safe; keep one for the whole application. Its commands on the same stream run one after
+/// the other, so they do not conflict with each other. All methods block.
+///
+/// @param <S> the type of the state, which must be immutable
+public final class Aggregates<S> {
+    private static final long PAUSE_MICROS_MAX = 100_000;
+
+    private final RidgelineClient client;
+    private final Aggregate<S> empty;
+    private final BiFunction<S, RecordedEvent, S> evolve;
+    private final int attemptsMax;
+    private final boolean allowsTrimmed;
+    private final AggregateCache<S> cache;
+
+    private Aggregates(Builder<S> builder) {
+        client = builder.client;
+        empty = new Aggregate<>(builder.initial, -1);
+        evolve = builder.evolve;
+        attemptsMax = builder.attemptsMax;
+        allowsTrimmed = builder.allowsTrimmed;
+        cache = new AggregateCache<>(builder.cacheSize);
+    }
+
+    /// Loads a stream whose partition key is its name, like [#load(String, String)].
+    ///
+    /// @param stream the stream
+    /// @return its state and version
+    public Aggregate<S> load(String stream) {
+        return load(stream, "");
+    }
+
+    /// Loads a stream. It reads only the events that the cache lacks.
+    ///
+    /// @param stream the stream
+    /// @param partitionKey the key that it is written with; empty for the stream
+    /// @return the state after all events that anyone had successfully appended before the call
+    /// @throws IllegalStateException if a trim has deleted events of the state, see
+    ///   [Builder#allowTrimmed]
+    /// @throws RidgelineException if the read fails
+    public Aggregate<S> load(String stream, String partitionKey) {
+        Source.OneStream source = (Source.OneStream) Source.stream(stream, partitionKey);
+        return cache.exclusively(
+                source,
+                () -> {
+                    Aggregate<S> cached = cache.get(source);
+                    return cached == null ? catchUp(source, empty) : latest(source, cached);
+                });
+    }
+
+    /// Runs a command on a stream whose partition key is its name, like [#execute(String, String,
+    /// Function)].
+    ///
+    /// @param stream the stream
+    /// @param decide returns the events to append, or throws an exception to refuse the command
+    /// @return the new state and events
+    public CommandResult<S> execute(String stream, Function<S, List<EventData>> decide) {
+        return execute(stream, "", decide);
+    }
+
+    /// Runs a command. Events without a time get that of this machine, so that the new state is the
+    /// same as after a read.
+    ///
+    /// @param stream the stream
+    /// @param partitionKey the key that it is written with; empty for the stream
+    /// @param decide returns the events to append, possibly none, or throws an exception to refuse
+    ///   the command, which this method passes on. It may be called several times, so it must have
+    ///   no side effects
+    /// @return the new state and events
+    /// @throws VersionConflictException if other writers were faster at each attempt
+    /// @throws IndeterminateException if the events may have been appended. The command is safe to
+    ///   repeat if it takes the ids of its events from its request ([EventData#withId]), or
+    ///   recognizes its effect in the state
+    /// @throws IllegalStateException if a trim has deleted events of the state, see
+    ///   [Builder#allowTrimmed]
+    /// @throws RidgelineException if it failed for another reason
+    public CommandResult<S> execute(
+            String stream, String partitionKey, Function<S, List<EventData>> decide) {
+        Source.OneStream source = (Source.OneStream) Source.stream(stream, partitionKey);
+        return cache.exclusively(source, () -> run(source, decide));
+    }
+
+    /// Forgets all states, so that the next commands read their streams from the beginning.
+    public void clearCache() {
+        cache.clear();
+    }
+
+    private CommandResult<S> run(Source.OneStream source, Function<S, List<EventData>> decide) {
+        Aggregate<S> cached = cache.get(source);
+        Aggregate<S> seen = cached == null ? read(source, empty, false) : cached;
+        boolean isLatest = false;
+        for (int attempt = 1; ; ) {
+            List<EventData> events = List.of();
+            RuntimeException refusal = null;
+            try {
+                events = decide.apply(seen.state());
+            } catch (RuntimeException e) {
+                refusal = e;
+            }
+            if (events.isEmpty()) {
+                // No append checks the version of this decision.
+                Aggregate<S> latest = isLatest ? seen : latest(source, seen);
+                if (latest.version() == seen.version()) {
+                    if (refusal != null) {
+                        throw refusal;
+                    }
+                    return new CommandResult<>(latest, List.of(), Optional.empty());
+                }
+                seen = latest;
+            } else {
+                try {
+                    return append(source, seen, events);
+                } catch (VersionConflictException e) {
+                    seen = afterConflict(source, seen, e, attempt++);
+                }
+            }
+            isLatest = true;
+        }
+    }
+
+    private Aggregate<S> afterConflict(
+            Source.OneStream source,
+            Aggregate<S> seen,
+            VersionConflictException conflict,
+            int attempt) {
+        if (attempt == attemptsMax || conflict.outcome() == Outcome.UNKNOWN) {
+            throw conflict;
+        }
+        if (attempt > 1) {
+            // The first conflict shows an outdated state; further ones show competing writers.
+            long micros = Math.min(PAUSE_MICROS_MAX, 500L << Math.min(attempt, 20));
+            try {
+                TimeUnit.MICROSECONDS.sleep(ThreadLocalRandom.current().nextLong(micros));
+            } catch (InterruptedException e) {
+                throw AggregateCache.interrupted();
+            }
+        }
+        return catchUp(source, seen);
+    }
+
+    private CommandResult<S> append(
+            Source.OneStream source, Aggregate<S> seen, List<EventData> events) {
+        Append append =
+                client.append(source.stream())
+                        .partitionKey(source.partitionKey())
+                        .expect(Expect.version(seen.version()));
+        Instant now = Instant.now();
+        events.forEach(event ->
+                append.event(event.createdMicros() == null ? event.withCreated(now) : event));
+        AppendResult result = append.send();
+        if (result.isDuplicate() && result.lastVersion() - events.size() != seen.version()) {
+            // An earlier call has appended these ids, at other versions.
+            return new CommandResult<>(latest(source, seen), List.of(), Optional.of(result));
+        }
+        List<RecordedEvent> recorded = AppendedEvents.of(source, append.events(), result);
+        S state = seen.state();
+        for (RecordedEvent event : recorded) {
+            state = evolve.apply(state, event);
+        }
+        Aggregate<S> changed = new Aggregate<>(state, result.lastVersion());
+        // The times of a duplicate are those of the attempt that took effect, which may be of
+        // another call.
+        if (!result.isDuplicate()) {
+            cache.put(source, changed);
+        }
+        return new CommandResult<>(changed, recorded, Optional.of(result));
+    }
+
+    /// {@return the state after all acknowledged events} Takes one round trip if the known state is
+    /// behind.
+    private Aggregate<S> catchUp(Source.OneStream source, Aggregate<S> known) {
+        Aggregate<S> read = read(source, known, true);
+        return read.version() > known.version() ? read : latest(source, known);
+    }
+
+    /// {@return the state after all acknowledged events} Takes one round trip if that is the known
+    /// state.
+    private Aggregate<S> latest(Source.OneStream source, Aggregate<S> known) {
+        StreamRange range = client.range(source.stream(), source.partitionKey());
+        if (range.lastVersion() == known.version()) {
+            return known;
+        }
+        // A stream is shorter than its state only after a restore or a last-resort repair.
+        Aggregate<S> start = range.lastVersion() < known.version() ? empty : known;
+        long trimmedUpTo = range.firstVersion() - 1;
+        if (trimmedUpTo > start.version()) {
+            requireTrimsAllowed(source, start.version() + 1, trimmedUpTo);
+            start = new Aggregate<>(start.state(), trimmedUpTo);
+        }
+        // The client's reads include the end of the range from now on.
+        return read(source, start, false);
+    }
+
+    private Aggregate<S> read(Source.OneStream source, Aggregate<S> known, boolean linearizable) {
+        Read read = client.read(source).from(known.version() + 1);
+        S state = known.state();
+        long version = known.version();
+        try (EventIterator events = (linearizable ? read.linearizable() : read).iterator()) {
+            while (events.hasNext()) {
+                RecordedEvent event = events.next();
+                if (event.version() > version + 1) {
+                    requireTrimsAllowed(source, version + 1, event.version() - 1);
+                }
+                state = event.isSkipped() ? state : evolve.apply(state, event);
+                version = event.version();
+            }
+        }
+        Aggregate<S> aggregate = new Aggregate<>(state, version);
+        cache.put(source, aggregate);
+        return aggregate;
+    }
+
+    private void requireTrimsAllowed(Source.OneStream source, long first, long last) {
+        if (!allowsTrimmed) {
+            throw new IllegalStateException(
+                    "a trim has deleted versions %d to %d of stream %s; call allowTrimmed() if the later events are enough for its state"
+                            .formatted(first, last, source.stream()));
+        }
+    }
+
+    /// Builds [Aggregates].
+    ///
+    /// @param <S> the type of the state
+    public static final class Builder<S> {
+        private final RidgelineClient client;
+        private final S initial;
+        private final BiFunction<S, RecordedEvent, S> evolve;
+        private int cacheSize = 10_000;
+        private int attemptsMax = 20;
+        private boolean allowsTrimmed;
+
+        Builder(RidgelineClient client, S initial, BiFunction<S, RecordedEvent, S> evolve) {
+            this.client = client;
+            this.initial = initial;
+            this.evolve = evolve;
+        }
+
+        /// Limits the number of states in memory. The default is 10,000.
+        ///
+        /// @param count 0 to read the whole stream for each command
+        public Builder<S> cacheSize(int count) {
+            if (count < 0) {
+                throw new IllegalArgumentException("cache size " + count + " is below 0");
+            }
+            cacheSize = count;
+            return this;
+        }
+
+        /// Limits the appends of a command that meets conflicts. The default is 20, with random
+        /// pauses of up to 0.1 s.
+        ///
+        /// @param count at least 1. An outdated state in the cache takes one attempt
+        public Builder<S> attemptsMax(int count) {
+            if (count < 1) {
+                throw new IllegalArgumentException("attempts " + count + " is below 1");
+            }
+            attemptsMax = count;
+            return this;
+        }
+
+        /// Builds states from the events that a trim has left, which suits streams that are trimmed
+        /// up to an event with their whole state. Otherwise, a stream that lacks events is refused.
+        public Builder<S> allowTrimmed() {
+            allowsTrimmed = true;
+            return this;
+        }
+
+        /// {@return the aggregates, with an empty cache}
+        public Aggregates<S> build() {
+            return new Aggregates<>(this);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.ridgeline.client;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.ridgeline.client.internal.PositionCodec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/// Builds the events that a read would return after an append, without that read.
+final class AppendedEvents {
+    /// The server stores it as the default.
+    private static final String JSON = "application/json";
+
+    private AppendedEvents() {}
+
+    /// @param events all events of the append, each with its time
+    static List<RecordedEvent> of(
+            Source.OneStream stream, List<EventData> events, AppendResult result) {
+        List<RecordedEvent> recorded = new ArrayList<>(events.size());
+        long firstVersion = result.lastVersion() + 1 - events.size();
+        for (EventData event : events) {
+            var message =
+                    io.ridgeline.api.v1.RecordedEvent.newBuilder()
+                            .setId(PositionCodec.encode(event.id()))
+                            .setStream(stream.stream())
+                            .setPartitionKey(stream.partitionKey())
+                            .setVersion(firstVersion + recorded.size())
+                            .setPartition(result.partition())
+                            .setHistory(result.history())
+                            .setSequence(result.firstSequence() + recorded.size())
+                            .setType(event.type())
+                            .setContentType(
+                                    event.contentType().equals(JSON) ? "" : event.contentType())
+                            .setData(UnsafeByteOperations.unsafeWrap(event.dataShared()))
+                            .setMetadata(UnsafeByteOperations.unsafeWrap(event.metadataShared()))
+                            .setCreatedMicros(Objects.requireNonNull(event.createdMicros()))
+                            .setSchemaId(event.schemaId());
+            event.tags()
+                    .forEach(tag ->
+                            message.addTagsBuilder().setKey(tag.key()).setValue(tag.value()));
+            byte[] bytes = message.build().toByteArray();
+            recorded.add(new RecordedEvent(bytes, 0, bytes.length));
+        }
+        return recorded;
+    }
+}
