@@ -445,6 +445,42 @@ class CommandsTest {
         }
 
         @Test
+        void loadsStreamsAndAppendsToThem() {
+            String[] command = {
+                "bench",
+                "commands",
+                "--callers",
+                "2",
+                "--streams",
+                "4",
+                "--events",
+                "3",
+                "--seconds",
+                "0.1",
+                "--warm-up",
+                "0",
+                "--rounds",
+                "1"
+            };
+
+            assertThat(good(command).lines())
+                    .satisfiesExactly(
+                            loaded ->
+                                    assertThat(loaded)
+                                            .matches(
+                                                    "\\{\"perSecond\":.*\"cached\":false,\"callers\":2,\"eventsPerLoad\":[0-9]+}"),
+                            cached ->
+                                    assertThat(cached)
+                                            .endsWith(
+                                                    "\"cached\":true,\"callers\":2,\"eventsPerLoad\":0}"));
+            assertThat(store.size()).isGreaterThanOrEqualTo(12);
+            assertThat(run(command).out()).contains("commands/s", "loaded", "cached");
+            assertThat(run("bench", "commands", "--postgres", "postgres://ann:secret@host").err())
+                    .contains("is not a URL like")
+                    .doesNotContain("secret");
+        }
+
+        @Test
         void readsTheStreamsOfAnEarlierRun() {
             String[] command = {
                 "bench", "streams", "--streams", "3", "--events", "4", "--seconds", "0.3"
@@ -505,6 +541,8 @@ class CommandsTest {
                             List.of("bench", "append", "--rate", "9", "--callers", "1"),
                             List.of("bench", "append", "--rate", "9", "--blocking"),
                             List.of("bench", "read", "--rate", "9"),
+                            List.of("bench", "commands", "--streams", "63"),
+                            List.of("bench", "append", "--rounds", "2"),
                             List.of("explode"),
                             List.<String>of())) {
                 assertThat(bad(2, wrong.toArray(String[]::new)))

@@ -223,7 +223,7 @@ class AccessMatrixIT {
                 rows,
                 Audience.READERS,
                 "EventStore",
-                "ReadPartition ReadAll ReadQuery GetEvent ReportProgress");
+                "ReadPartition ReadAll ReadQuery GetEvent ShortReads ReportProgress");
         put(rows, Audience.READERS_OF_THE_STREAM, "EventStore", "ReadStream Subscribe GetBounds");
         put(rows, Audience.WRITERS, "EventStore", "AppendStream");
         put(rows, Audience.WRITERS_OF_THE_STREAM, "EventStore", "Append AppendAcross");
@@ -544,6 +544,33 @@ class AccessMatrixIT {
         assertThatThrownBy(() -> frames.forEachRemaining(_ -> {}))
                 .hasMessageContainingAll(
                         "UNAVAILABLE", "the login of this call has ended (no user has this token)");
+    }
+
+    @Test
+    void eachShortReadHasTheCurrentRightsOfItsOwnToken() {
+        Caller limited = add("reader", true);
+        Caller reader = add("reader", false);
+        String[] token = {limited.token()};
+        try (RidgelineClient client =
+                        RidgelineClient.builder()
+                                .servers("127.0.0.1:" + node.port())
+                                .token(() -> token[0])
+                                .build();
+                RidgelineClient root = client(admin)) {
+            assertThatThrownBy(() -> client.read(Source.stream(FOREIGN)).first())
+                    .isInstanceOf(AccessDeniedException.class);
+            assertThatThrownBy(() -> client.range(FOREIGN, ""))
+                    .isInstanceOf(AccessDeniedException.class);
+            assertThat(client.read(Source.key(FOREIGN)).first()).isEmpty();
+            assertThat(client.get(foreign.id())).isEmpty();
+
+            token[0] = reader.token();
+            assertThat(client.read(Source.stream(FOREIGN)).first()).isPresent();
+
+            root.users().remove(name(reader));
+            assertThatThrownBy(() -> client.read(Source.stream(FOREIGN)).first())
+                    .isInstanceOf(AccessDeniedException.class);
+        }
     }
 
     @Test

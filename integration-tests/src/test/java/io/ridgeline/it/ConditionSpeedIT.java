@@ -46,8 +46,6 @@ class ConditionSpeedIT {
         PLAIN,
         /// The position is that of the writer's last append.
         CONDITION,
-        /// Each append follows a read of its query.
-        READ_AND_CONDITION,
         /// Without a condition, while another client keeps sending conditions that are too wide.
         BESIDE_WIDE_CONDITIONS
     }
@@ -125,10 +123,6 @@ class ConditionSpeedIT {
             switch (load) {
                 case PLAIN, BESIDE_WIDE_CONDITIONS -> append.send();
                 case CONDITION -> seen = append.expectNone(query, seen).send().position();
-                case READ_AND_CONDITION -> {
-                    seen = client.key(KEY).read(query, seen).position();
-                    append.expectNone(query, seen).send();
-                }
             }
         }
         return count;

@@ -81,6 +81,9 @@ class FrozenNodeIT {
                 "read of a stream",
                 (client, _) -> assertThat(client.read(Source.stream(SEEN)).stream()).hasSize(1));
         calls.put(
+                "read with a call of its own",
+                (client, _) -> assertThat(client.read(Source.all()).first()).isPresent());
+        calls.put(
                 "query",
                 (client, _) -> assertThat(client.key(SEEN).read(Query.all()).events()).hasSize(1));
         calls.put("event by id", (client, _) -> assertThat(client.get(seenId)).isPresent());

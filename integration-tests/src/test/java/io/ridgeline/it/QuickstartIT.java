@@ -56,7 +56,7 @@ class QuickstartIT {
                 client.trim("account-alice").keepLast(0).send();
             }
             assertThat(start(folder, classes, node).err())
-                    .contains("the events of account alice were trimmed");
+                    .contains("a trim has deleted versions 0 to 3 of stream account-alice");
         }
     }
 

@@ -144,6 +144,11 @@ final class PostgreSql implements Contender {
         return Processes.run(psql("-At", "-c", statement)).strip();
     }
 
+    /// {@return the URL of the primary}
+    String jdbcUrl() {
+        return "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres".formatted(port);
+    }
+
     @Override
     public String name() {
         return "PostgreSQL";

@@ -33,6 +33,8 @@ import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.api.v1.ShortReadsRequest;
+import io.ridgeline.api.v1.ShortReadsResponse;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeFrame.PartitionEnded;
 import io.ridgeline.api.v1.SubscribeRequest;
@@ -135,6 +137,13 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
                 answers.onCompleted();
             }
         };
+    }
+
+    @Override
+    public StreamObserver<ShortReadsRequest> shortReads(
+            StreamObserver<ShortReadsResponse> answers) {
+        server.shortReadsCalls.incrementAndGet();
+        return server.sharesReads ? new FakeShortReads(server, answers) : super.shortReads(answers);
     }
 
     @Override

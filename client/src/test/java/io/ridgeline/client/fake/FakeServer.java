@@ -51,6 +51,8 @@ public final class FakeServer implements AutoCloseable {
     volatile Function<Integer, Optional<Error>> commandRefusal = it -> Optional.empty();
     final AtomicInteger losing = new AtomicInteger();
     volatile int eventsPerMessage = 3;
+    volatile boolean sharesReads;
+    final AtomicInteger shortReadsCalls = new AtomicInteger();
     volatile int breakingAfter = Integer.MAX_VALUE;
     final String name;
     final List<ReadAllRequest> readAlls = new CopyOnWriteArrayList<>();
@@ -155,6 +157,16 @@ public final class FakeServer implements AutoCloseable {
     /// Breaks each read and subscription after a number of messages with events.
     public void breakReadsAfter(int messageCount) {
         breakingAfter = messageCount;
+    }
+
+    /// Serves `ShortReads`, which the server otherwise lacks, like one of an older release.
+    public void shareReads() {
+        sharesReads = true;
+    }
+
+    /// {@return the number of `ShortReads` calls, including refused ones}
+    public int shortReadsCalls() {
+        return shortReadsCalls.get();
     }
 
     /// Sets the number of events per message of a read or subscription.

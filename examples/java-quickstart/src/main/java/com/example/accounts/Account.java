@@ -9,9 +9,8 @@ import io.ridgeline.client.RecordedEvent;
 /// JSON library.
 ///
 /// @param balance in cents
-/// @param version the version of the last event; -1 before the first one
-public record Account(long balance, long version) {
-    static final Account NEW = new Account(0, -1);
+public record Account(long balance) {
+    static final Account NEW = new Account(0);
 
     /// Returns the state after an event.
     Account apply(RecordedEvent event) {
@@ -22,7 +21,7 @@ public record Account(long balance, long version) {
                     case "Withdrawn" -> -amount;
                     default -> 0; // written by a newer version of this program
                 };
-        return new Account(balance + change, event.version());
+        return new Account(balance + change);
     }
 
     /// Decides on a deposit.

@@ -69,7 +69,11 @@ public final class ReadService implements AutoCloseable {
                         Thread.ofPlatform().daemon().name("ridgeline-read-", 0).factory());
         shortReadThreads =
                 new ShortReadsCall.Threads(
-                        executor, settings.threads(), this::isStorageLocal, new InlineReadPolicy());
+                        executor,
+                        settings.threads(),
+                        this::isStorageLocal,
+                        new InlineReadPolicy(),
+                        System::nanoTime);
         timer =
                 Executors.newSingleThreadScheduledExecutor(
                         Thread.ofPlatform().daemon().name("ridgeline-checkpoints").factory());

@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A `ShortReads` call: a queue of reads, served as fast as the client takes their results.
@@ -49,7 +50,11 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
     /// @param threads the number of threads of the pool
     /// @param isStorageLocal whether a read can do without the network
     record Threads(
-            Executor pool, int threads, BooleanSupplier isStorageLocal, InlineReadPolicy policy) {}
+            Executor pool,
+            int threads,
+            BooleanSupplier isStorageLocal,
+            InlineReadPolicy policy,
+            LongSupplier nanoTime) {}
 
     private final ServerCall<byte[], EncodedMessage> call;
     private final Threads threads;
@@ -286,9 +291,9 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
         private long requestBytes;
 
         void add(Task task) {
-            long startedAt = System.nanoTime();
+            long startedAt = threads.nanoTime().getAsLong();
             if (task.reading.writeResult(out)) {
-                threads.policy().onRead(System.nanoTime() - startedAt);
+                threads.policy().onRead(threads.nanoTime().getAsLong() - startedAt);
                 reads++;
                 requestBytes += task.bytes;
             } else {

@@ -17,6 +17,7 @@ import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException.Kind;
+import io.ridgeline.spi.storage.StreamPage;
 import io.ridgeline.spi.storage.VerificationReport;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -549,6 +550,17 @@ public abstract class DurableStorageContract extends EventStorageContract {
                     .isEqualTo(Kind.DAMAGED);
             assertThat(log.reader().entries(1, 1000, 1 << 30)).hasSize(1000);
             assertThat(log.reader().entries(1002, 3000, 1 << 30)).hasSize(1999);
+            StreamKey stream = new StreamKey("s0", "s0");
+            StreamPage before = log.reader().streamPage(stream, 0, Long.MAX_VALUE, 1 << 30);
+            assertThat(before.entries()).hasSize(100);
+            assertThat(before.isLast()).isFalse();
+            assertThat(
+                            kindThrownBy(() ->
+                                    log.reader().streamPage(stream, 100, Long.MAX_VALUE, 1 << 30)))
+                    .isEqualTo(Kind.DAMAGED);
+            // More than one batch of postings follows the damaged entry.
+            assertThat(log.reader().stream(stream, 101, Direction.BACKWARD, Long.MAX_VALUE, 4_000))
+                    .hasSize(1);
             Condition.IndexRange range = new Condition.IndexRange(index, index);
             assertThat(log.state().condition()).isEqualTo(new Condition.Damaged(List.of(range)));
 

@@ -10,6 +10,7 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
+import io.ridgeline.spi.storage.StreamPage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -135,6 +136,32 @@ public abstract sealed class StorageReadContract extends StorageLogContract
         @Test
         void findAllEntriesByEachKey() {
             check(fill());
+        }
+
+        @Test
+        void callAPageTheLastOnlyIfTheStreamEndsThere() {
+            List<Entry> appended = fill();
+            StreamKey stream = new StreamKey("s3", "s3");
+            for (long lastIndex : List.of(0L, 4L, 5L, 1_500L, Long.MAX_VALUE)) {
+                List<Entry> expected =
+                        events(appended).stream()
+                                .filter(entry ->
+                                        entry.index() <= lastIndex
+                                                && entry.transaction().streams().contains(stream))
+                                .toList();
+                for (int bytesMax : List.of(2_000, 5_000, Integer.MAX_VALUE)) {
+                    List<Entry> found = new ArrayList<>();
+                    StreamPage page;
+                    do {
+                        page = log.reader().streamPage(stream, found.size(), lastIndex, bytesMax);
+                        assertThat(page.isLast() || !page.entries().isEmpty())
+                                .as("progress")
+                                .isTrue();
+                        found.addAll(page.entries());
+                    } while (!page.isLast());
+                    assertThat(TestEntries.bytes(found)).isEqualTo(TestEntries.bytes(expected));
+                }
+            }
         }
 
         @Test
