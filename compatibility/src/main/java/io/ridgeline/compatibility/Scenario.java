@@ -193,7 +193,8 @@ final class Scenario {
                         "bulk --batch 2 --rate 100",
                         "read",
                         "streams --events 1",
-                        "mixed --rate 100")) {
+                        "mixed --rate 100",
+                        "commands --callers 1 --warm-up 0 --rounds 1")) {
             step("bench " + load + " --seconds 0.1 --streams 8").ignoring(".errorsByCode.").run();
         }
     }
