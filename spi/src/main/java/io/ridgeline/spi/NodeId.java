@@ -1,6 +1,7 @@
 package io.ridgeline.spi;
 
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The name of a node. It is unique in the cluster and never changes. Node ids are ordered by their
 /// characters.
@@ -14,6 +15,18 @@ public record NodeId(String name) implements Comparable<NodeId> {
             throw new IllegalArgumentException(
                     "node name \"" + name + "\" must have 1 to 63 characters of a-z A-Z 0-9 . _ -");
         }
+        // Nodes are compared for each message, and equal names are then the same object.
+        name = name.intern();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof NodeId node && name.equals(node.name);
+    }
+
+    @Override
+    public int hashCode() {
+        return name.hashCode();
     }
 
     @Override

@@ -153,8 +153,8 @@ public final class Failback {
         for (Progress progress : replication.all()) {
             Incarnation incarnation = detector.incarnationOf(progress.node);
             if (incarnation != null
-                    && isFit(progress)
-                    && (oldest == null || incarnation.compareTo(oldest) < 0)) {
+                    && (oldest == null || incarnation.compareTo(oldest) < 0)
+                    && isFit(progress)) {
                 oldest = incarnation;
                 found = progress.node;
             }

@@ -6,6 +6,7 @@ import io.ridgeline.engine.Limits;
 import io.ridgeline.engine.PartitionStatus.Degradation;
 import io.ridgeline.engine.Timings;
 import io.ridgeline.engine.context.FailureDetector;
+import io.ridgeline.engine.context.NodeMap;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Memberships;
 import io.ridgeline.engine.log.ReplicaLog;
@@ -23,9 +24,7 @@ import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.transport.Lane;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +45,7 @@ public final class Replication {
     private final Limits limits;
     private final Timings timings;
     private final RecentEntries recent;
-    private final Map<NodeId, Progress> byNode = new TreeMap<>();
+    private final NodeMap<Progress> byNode = new NodeMap<>();
 
     /// The storage ids of the replicas that were told to remove their logs. Their acknowledgements
     /// must not count, even if the layout wants a replica on their nodes again.
@@ -77,7 +76,7 @@ public final class Replication {
 
     /// {@return whether the replica is new}
     private boolean add(NodeId node, long next) {
-        if (node.equals(context.self()) || byNode.containsKey(node)) {
+        if (node.equals(context.self()) || byNode.get(node) != null) {
             return false;
         }
         if (byNode.isEmpty()) {
@@ -94,7 +93,7 @@ public final class Replication {
 
         Set<NodeId> kept = new HashSet<>(log.placement().nodes());
         log.members().forEach(kept::add);
-        byNode.keySet().retainAll(kept);
+        byNode.removeIf(progress -> !kept.contains(progress.node));
         for (NodeId node : log.placement().nodes()) {
             if (add(node, log.lastIndex() + 1)) {
                 onNewContact(node);

@@ -67,6 +67,9 @@ public final class Rounds {
     ///
     /// @return whether a further round is complete
     public boolean count() {
+        if (answered >= sent) {
+            return false;
+        }
         long complete = log.memberships().writeRound(this::roundOf);
         if (complete > answered) {
             answered = complete;

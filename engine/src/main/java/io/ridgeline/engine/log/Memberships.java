@@ -5,6 +5,7 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.PartitionLog;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// rounds the answers of W members of each.
 public final class Memberships {
     private final List<Placed> placed = new ArrayList<>();
+    private SortedSet<NodeId> nodes = Collections.emptySortedSet();
     private long[] scratch = new long[8];
     private long proven;
     private boolean repeated = true;
@@ -36,7 +38,7 @@ public final class Memberships {
     ///
     /// @param watermark the highest index that is known to be confirmed
     public void read(PartitionLog log, long watermark, long lastIndex) {
-        placed.clear();
+        clear();
         Placed last = placed(log, lastIndex);
         Placed before = last == null ? null : placed(log, last.index() - 1);
         proven = before == null ? 0 : before.index();
@@ -54,11 +56,13 @@ public final class Memberships {
         if (last != null) {
             placed.add(last);
         }
+        collectNodes();
     }
 
     /// Removes all configurations, because those of the log cannot be read.
     public void clear() {
         placed.clear();
+        collectNodes();
         proven = 0;
         repeated = true;
     }
@@ -87,6 +91,7 @@ public final class Memberships {
         boolean moved = false;
         while (placed.size() > 1 && placed.get(1).index() <= watermark) {
             placed.removeFirst();
+            collectNodes();
             moved = true;
         }
         return moved;
@@ -119,13 +124,17 @@ public final class Memberships {
 
     /// {@return the members of all configurations in force, sorted}
     public SortedSet<NodeId> nodes() {
-        TreeSet<NodeId> nodes = new TreeSet<>();
+        return nodes;
+    }
+
+    private void collectNodes() {
+        TreeSet<NodeId> all = new TreeSet<>();
         for (Placed each : placed) {
             for (Member member : each.configuration().members()) {
-                nodes.add(member.node());
+                all.add(member.node());
             }
         }
-        return nodes;
+        nodes = Collections.unmodifiableSortedSet(all);
     }
 
     /// {@return the storage ids of all members of the configurations in force}

@@ -92,6 +92,11 @@ public final class ReplicaLog {
 
     private boolean isInPlace;
 
+    /// Derived from the configurations in force, the storage id and the placement.
+    private boolean isSole;
+
+    private boolean isNamed;
+
     /// @param placement the nodes that should hold the partition; they count until the log names
     ///   members
     public ReplicaLog(ReplicaContext context, Placement placement, PartitionLog log) {
@@ -510,6 +515,7 @@ public final class ReplicaLog {
     }
 
     private void compareWithPlacement() {
+        reviewOwnMembership();
         if (memberships.isEmpty()) {
             quorumInUse = QuorumInUse.UNKNOWN;
             isInPlace = false;
@@ -671,6 +677,15 @@ public final class ReplicaLog {
     /// A refusal to act would protect nothing then: no other replica could contradict this one, and
     /// none could rebuild it.
     public boolean isSole() {
+        return isSole;
+    }
+
+    private void reviewOwnMembership() {
+        isNamed = memberships.names(self, storageId);
+        isSole = hasNoOtherHolder();
+    }
+
+    private boolean hasNoOtherHolder() {
         if (memberships.isEmpty() && !placement.mayBeginLog()) {
             // Other nodes may have the log.
             return false;
@@ -681,12 +696,17 @@ public final class ReplicaLog {
             }
         }
         // A new replica may be copying the log of a time when its node was the only member (N10).
-        return memberships.names(self, storageId) || (!hasLayout && placement.nodes().size() == 1);
+        return isNamed || (!hasLayout && placement.nodes().size() == 1);
     }
 
     /// {@return whether this replica counts, as far as it knows: a configuration in force names it}
     public boolean isVoter() {
-        return isSole() || memberships.names(self, storageId);
+        return isSole || isNamed;
+    }
+
+    /// {@return whether a configuration in force names this replica}
+    public boolean isNamed() {
+        return isNamed;
     }
 
     /// {@return whether this replica will still be a voter after any restart}
@@ -882,7 +902,9 @@ public final class ReplicaLog {
     public void confirm(long index) {
         watermark = new LogPosition(index, epochAt(index));
         confirmedSequence = tail.confirm(index) - 1;
-        memberships.confirm(index);
+        if (memberships.confirm(index)) {
+            reviewOwnMembership();
+        }
         saveWatermark();
     }
 

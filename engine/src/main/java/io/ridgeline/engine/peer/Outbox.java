@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Batches the messages of a turn to one peer: one frame per lane, so that they share a system
 /// call.
 final class Outbox {
-    private static final int CAPACITY_BYTES = 256;
+    private static final int SPARE_BYTES = 256;
+    private static final int EXPECTED_BYTES_MAX = 64 << 10;
     private static final Lane[] LANES = Lane.values();
 
     private final NodeId to;
@@ -25,6 +26,10 @@ final class Outbox {
 
     /// The ids of forwarded requests in the current frame.
     private final List<Long> forwards = new ArrayList<>();
+
+    /// The length of the last frame for replication. The next one begins with that much room, so
+    /// that its entries are not copied again each time that it grows.
+    private int expectedBytes;
 
     private @Nullable FrameWriter control;
     private @Nullable FrameWriter replication;
@@ -41,12 +46,12 @@ final class Outbox {
     void add(Lane lane, Message message) {
         FrameWriter frame = frame(lane);
         if (frame == null) {
-            frame = newFrame();
+            frame = newFrame(lane);
             setFrame(lane, frame);
         }
         frame.add(message);
         if (frame.lengthBytes() > settings.limits().messageBytesMax() && frame.messages() > 1) {
-            FrameWriter next = newFrame();
+            FrameWriter next = newFrame(lane);
             frame.moveLastTo(next);
             flush(lane);
             setFrame(lane, next);
@@ -60,12 +65,12 @@ final class Outbox {
         }
     }
 
-    private FrameWriter newFrame() {
+    private FrameWriter newFrame(Lane lane) {
         return new FrameWriter(
                 settings.clusterId(),
                 settings.bucket(),
                 settings.self().startedAt(),
-                CAPACITY_BYTES);
+                (lane == Lane.REPLICATION ? expectedBytes : 0) + SPARE_BYTES);
     }
 
     /// {@return whether messages wait to be sent on a lane}
@@ -85,6 +90,9 @@ final class Outbox {
             return;
         }
         setFrame(lane, null);
+        if (lane == Lane.REPLICATION) {
+            expectedBytes = Math.min(frame.lengthBytes(), EXPECTED_BYTES_MAX);
+        }
         boolean taken = ports.send(to, lane, frame.finish());
         if (lane == Lane.REPLICATION && !forwards.isEmpty()) {
             List<Long> sent = List.copyOf(forwards);

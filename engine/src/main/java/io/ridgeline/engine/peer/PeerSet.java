@@ -4,6 +4,7 @@ import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.Ports;
 import io.ridgeline.engine.ShardSettings;
 import io.ridgeline.engine.context.FailureDetector;
+import io.ridgeline.engine.context.NodeMap;
 import io.ridgeline.engine.message.Message;
 import io.ridgeline.engine.message.NodeMessage;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
@@ -15,6 +16,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.transport.Lane;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -28,12 +30,12 @@ public final class PeerSet implements FailureDetector {
     private final PeerListener listener;
     private final LongSupplier clock;
     private final NodeId self;
-    private final Map<NodeId, Peer> peers = new TreeMap<>();
+    private final NodeMap<Peer> peers = new NodeMap<>();
 
     /// Coordinators whose log has moved since the last heartbeat, and before it.
-    private Map<PartitionId, PartitionReplica> moved = new TreeMap<>();
+    private Map<PartitionId, PartitionReplica> moved = new HashMap<>();
 
-    private Map<PartitionId, PartitionReplica> movedBefore = new TreeMap<>();
+    private Map<PartitionId, PartitionReplica> movedBefore = new HashMap<>();
     private long heartbeatAt = Long.MAX_VALUE;
     private long diskStalledNanos;
 
@@ -62,15 +64,12 @@ public final class PeerSet implements FailureDetector {
     }
 
     private Peer peer(NodeId node) {
-        return peers.computeIfAbsent(
-                node,
-                name ->
-                        new Peer(
-                                name,
-                                settings,
-                                ports,
-                                listener::onForwardDropped,
-                                clock.getAsLong()));
+        Peer peer = peers.get(node);
+        if (peer == null) {
+            peer = new Peer(node, settings, ports, listener::onForwardDropped, clock.getAsLong());
+            peers.put(node, peer);
+        }
+        return peer;
     }
 
     // ---- messages ----
@@ -220,11 +219,12 @@ public final class PeerSet implements FailureDetector {
     }
 
     private void sendDigestsAtRest() {
-        movedBefore.forEach((partition, replica) -> {
-            if (!moved.containsKey(partition) && replica.isCoordinating()) {
+        movedBefore.keySet().removeAll(moved.keySet());
+        for (PartitionReplica replica : new TreeMap<>(movedBefore).values()) {
+            if (replica.isCoordinating()) {
                 sendDigest(replica);
             }
-        });
+        }
         Map<PartitionId, PartitionReplica> cleared = movedBefore;
         cleared.clear();
         movedBefore = moved;

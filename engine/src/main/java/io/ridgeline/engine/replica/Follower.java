@@ -317,7 +317,7 @@ final class Follower extends RoleState {
     /// Reports that a readmitted replica votes again.
     private void checkVote() {
         boolean wasVoter = isVoter;
-        isVoter = log.memberships().names(host.self(), log.storageId());
+        isVoter = log.isNamed();
         if (isVoter && !wasVoter) {
             host.record(new EngineEvent.BecameVoter(host.partition()));
             review();

@@ -1,15 +1,13 @@
 package io.ridgeline.engine.replica;
 
 import io.ridgeline.engine.context.FailureDetector;
+import io.ridgeline.engine.context.NodeMap;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.NodeMessage.Phase;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
-import java.util.Iterator;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +19,12 @@ final class Leadership {
     private final ReplicaLog log;
     private final ReplicaContext context;
     private final FailureDetector detector;
-    private final Map<NodeId, Claim> claims = new TreeMap<>();
+    private final NodeMap<Claim> claims = new NodeMap<>();
     private @Nullable Incarnation coordinator;
     private long coordinatorEpoch;
     private long heardEpoch;
 
-    private record Claim(long epoch, Phase phase, long untilNanos) {}
+    private record Claim(NodeId node, long epoch, Phase phase, long untilNanos) {}
 
     Leadership(ReplicaLog log, ReplicaContext context, FailureDetector detector) {
         this.log = log;
@@ -77,10 +75,9 @@ final class Leadership {
             best = coordinator.node();
             epoch = coordinatorEpoch + 1;
         }
-        for (Map.Entry<NodeId, Claim> each : claims.entrySet()) {
-            Claim claim = each.getValue();
+        for (Claim claim : claims.values()) {
             if (claim.phase() == Phase.COORDINATING && claim.epoch() >= epoch) {
-                best = each.getKey();
+                best = claim.node();
                 epoch = claim.epoch();
             }
         }
@@ -97,7 +94,7 @@ final class Leadership {
         }
         // A claim of nothing is kept, too: delayed messages of the same epoch must not count as a
         // claim to lead (H4).
-        claims.put(node, new Claim(epoch, phase, Long.MAX_VALUE));
+        claims.put(node, new Claim(node, epoch, phase, Long.MAX_VALUE));
     }
 
     /// Concludes from another message that a node leads. That counts for a while.
@@ -109,25 +106,23 @@ final class Leadership {
                         || (known.epoch() == epoch && known.untilNanos() >= until))) {
             return;
         }
-        claims.put(node, new Claim(epoch, phase, until));
+        claims.put(node, new Claim(node, epoch, phase, until));
         context.wakeBy(until);
     }
 
     /// Removes the claims that have expired.
     void onTimer(long nowNanos) {
-        for (Iterator<Claim> each = claims.values().iterator(); each.hasNext(); ) {
-            long until = each.next().untilNanos();
-            if (until <= nowNanos) {
-                each.remove();
-            } else if (until != Long.MAX_VALUE) {
-                context.wakeBy(until);
+        claims.removeIf(claim -> claim.untilNanos() <= nowNanos);
+        for (Claim claim : claims.values()) {
+            if (claim.untilNanos() != Long.MAX_VALUE) {
+                context.wakeBy(claim.untilNanos());
             }
         }
     }
 
     /// Removes the claim of a node that was restarted.
     void forget(NodeId node) {
-        claims.remove(node);
+        claims.removeIf(claim -> claim.node().equals(node));
     }
 
     /// {@return whether a live node claims to coordinate or to take over, in an epoch that this
@@ -138,12 +133,11 @@ final class Leadership {
 
     private boolean isLed(Predicate<NodeId> inReach) {
         long now = context.now();
-        for (Map.Entry<NodeId, Claim> each : claims.entrySet()) {
-            Claim claim = each.getValue();
+        for (Claim claim : claims.values()) {
             if (claim.epoch() >= log.promised()
                     && claim.phase() != Phase.NONE
                     && claim.untilNanos() > now
-                    && inReach.test(each.getKey())) {
+                    && inReach.test(claim.node())) {
                 return true;
             }
         }

@@ -756,7 +756,7 @@ public final class PartitionReplica {
 
     /// {@return whether the log names this replica}
     public boolean isMember() {
-        return isCoordinating() || log.memberships().names(host.self(), log.storageId());
+        return isCoordinating() || log.isNamed();
     }
 
     /// {@return whether this replica coordinates}

@@ -44,6 +44,7 @@ import io.ridgeline.spi.transport.Lane;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -82,6 +83,9 @@ public final class Shard {
     private final RandomGenerator random;
     private final Map<PartitionId, HostedReplica> replicas = new TreeMap<>();
 
+    /// The same as [#replicas], for the lookup that each append and each message needs.
+    private final Map<PartitionId, HostedReplica> byPartition = new HashMap<>();
+
     /// The values of [#replicas], for the heartbeats.
     private final List<PartitionReplica> opened = new ArrayList<>();
 
@@ -105,9 +109,6 @@ public final class Shard {
 
     /// Replicas that want to be called after the next sync.
     private List<HostedReplica> awaitingSync = new ArrayList<>();
-
-    /// The replica of the last append, which is likely to get the next one.
-    private @Nullable HostedReplica lastUsed;
 
     /// Whether logs wait to be deleted or created, at the end of the turn or until the disk has
     /// space.
@@ -171,6 +172,7 @@ public final class Shard {
                         nodes == null ? List.of(settings.self().node()) : nodes, nodes != null);
         HostedReplica hosted = new HostedReplica(partition, placement, bucket.open(partition));
         replicas.put(partition, hosted);
+        byPartition.put(partition, hosted);
         opened.add(hosted.replica);
         resharding.link();
         if (nodes != null && layoutVersion > 0) {
@@ -239,7 +241,7 @@ public final class Shard {
         layoutVersion = version;
         resharding.onLayout(lineage);
         placements.forEach((partition, placed) -> {
-            @Nullable HostedReplica hosted = replicas.get(partition);
+            @Nullable HostedReplica hosted = byPartition.get(partition);
             if (hosted != null) {
                 hosted.call(replica -> replica.onPlaced(placed));
             }
@@ -298,7 +300,7 @@ public final class Shard {
                     resharding.onPollAnswer(sender.node(), answer);
                 }
                 PartitionId partition = between.header().partition();
-                HostedReplica hosted = replicas.get(partition);
+                HostedReplica hosted = byPartition.get(partition);
                 if (hosted == null) {
                     recordRefused(sender.node(), "message", "no partition " + partition);
                 } else {
@@ -366,7 +368,7 @@ public final class Shard {
 
         @Override
         public void call(PartitionId partition, Consumer<PartitionReplica> input) {
-            HostedReplica hosted = replicas.get(partition);
+            HostedReplica hosted = byPartition.get(partition);
             if (hosted != null) {
                 hosted.call(input);
             }
@@ -379,7 +381,7 @@ public final class Shard {
     }
 
     private @Nullable PartitionReplica find(PartitionId partition) {
-        HostedReplica hosted = replicas.get(partition);
+        HostedReplica hosted = byPartition.get(partition);
         return hosted == null ? null : hosted.replica;
     }
 
@@ -393,7 +395,7 @@ public final class Shard {
         @Override
         public void onDigest(Incarnation sender, DigestEntry entry, boolean knowsUs) {
             resharding.onDigest(entry);
-            HostedReplica hosted = replicas.get(entry.partition());
+            HostedReplica hosted = byPartition.get(entry.partition());
             if (hosted == null) {
                 forwarding.onDigest(sender.node(), entry);
             } else {
@@ -430,14 +432,10 @@ public final class Shard {
     }
 
     private void executeInPartition(ExecuteTransaction request) {
-        HostedReplica hosted = lastUsed;
-        if (hosted == null || !hosted.partition.equals(request.partition())) {
-            hosted = replicas.get(request.partition());
-            if (hosted == null) {
-                forwarding.forwardToReplica(request);
-                return;
-            }
-            lastUsed = hosted;
+        HostedReplica hosted = byPartition.get(request.partition());
+        if (hosted == null) {
+            forwarding.forwardToReplica(request);
+            return;
         }
         try {
             hosted.replica.onExecute(request);
@@ -449,7 +447,7 @@ public final class Shard {
     /// Announces a request that [#onExecute] will get soon, so that a remote storage can answer its
     /// lookups together with those of others.
     public void prefetch(ExecuteTransaction request) {
-        HostedReplica hosted = replicas.get(request.partition());
+        HostedReplica hosted = byPartition.get(request.partition());
         if (hosted != null) {
             hosted.replica.prefetch(request);
         }
@@ -459,7 +457,7 @@ public final class Shard {
     public void onReadIndex(ReadIndexRequest request, long nowNanos) {
         now = nowNanos;
         PartitionId partition = request.partition();
-        HostedReplica hosted = replicas.get(partition);
+        HostedReplica hosted = byPartition.get(partition);
         if (hosted != null) {
             hosted.call(replica -> replica.onReadIndex(request));
         } else if (placements.containsKey(partition)) {
@@ -474,7 +472,7 @@ public final class Shard {
     /// Executes an operator's command.
     public void onCommand(AdminCommand command, long nowNanos) {
         now = nowNanos;
-        HostedReplica hosted = replicas.get(command.partition());
+        HostedReplica hosted = byPartition.get(command.partition());
         if (hosted == null) {
             NodeId coordinator = forwarding.coordinator(command.partition());
             command.reply().accept(new CommandResult.NotCoordinator(coordinator));
@@ -490,7 +488,7 @@ public final class Shard {
             PartitionId partition, List<Condition.IndexRange> ranges, long nowNanos) {
         now = nowNanos;
         boolean[] isRepairing = new boolean[1];
-        HostedReplica hosted = replicas.get(partition);
+        HostedReplica hosted = byPartition.get(partition);
         if (hosted != null) {
             hosted.call(replica -> isRepairing[0] = replica.onDamageReported(ranges));
         }
@@ -559,12 +557,11 @@ public final class Shard {
         bucket.remove(hosted.partition);
         hosted.isRemoved = true;
         replicas.remove(hosted.partition);
+        byPartition.remove(hosted.partition);
         opened.remove(hosted.replica);
         resharding.link();
         pageRequests.removeIf(page -> page.replica() == hosted);
-        if (lastUsed == hosted) {
-            lastUsed = null;
-        }
+
         ports.record(new EngineEvent.ReplicaRemoved(hosted.partition));
     }
 
@@ -670,7 +667,7 @@ public final class Shard {
 
     /// {@return whether the log of a partition names the replica on this node}
     public boolean isMember(PartitionId partition) {
-        HostedReplica hosted = replicas.get(partition);
+        HostedReplica hosted = byPartition.get(partition);
         return hosted != null && hosted.replica.isMember();
     }
 
@@ -742,7 +739,10 @@ public final class Shard {
             if (isPublishDue) {
                 isPublishDue = false;
                 PartitionView state = replica.published();
-                if (!state.equals(lastPublished)) {
+                // Usually the watermark has moved, which saves the comparison of all other fields.
+                if (lastPublished == null
+                        || state.watermark().index() != lastPublished.watermark().index()
+                        || !state.equals(lastPublished)) {
                     lastPublished = state;
                     ports.published(partition, state);
                 }

@@ -1,18 +1,23 @@
 package io.ridgeline.engine.shard;
 
 import io.ridgeline.engine.shard.Shard.HostedReplica;
-import java.util.Comparator;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /// The timers of all replicas of a shard. A replica has one timer at most.
 final class TimerQueue {
-    private final PriorityQueue<Timer> queue =
-            new PriorityQueue<>(
-                    Comparator.comparingLong(Timer::atNanos).thenComparingLong(Timer::order));
+    private final PriorityQueue<Timer> queue = new PriorityQueue<>();
     private long order;
 
-    private record Timer(long atNanos, long order, HostedReplica replica) {
+    private record Timer(long atNanos, long order, HostedReplica replica)
+            implements Comparable<Timer> {
+        @Override
+        public int compareTo(Timer other) {
+            return atNanos != other.atNanos
+                    ? Long.compare(atNanos, other.atNanos)
+                    : Long.compare(order, other.order);
+        }
+
         /// Whether the replica has set another time since.
         boolean isCancelled() {
             return replica.timerAt() != atNanos;

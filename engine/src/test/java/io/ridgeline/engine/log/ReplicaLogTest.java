@@ -1,0 +1,180 @@
+package io.ridgeline.engine.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ridgeline.engine.AdaptationPolicy;
+import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.EngineEvent;
+import io.ridgeline.engine.Limits;
+import io.ridgeline.engine.Lineage;
+import io.ridgeline.engine.MemoryBucket;
+import io.ridgeline.engine.Placement;
+import io.ridgeline.engine.Protocol;
+import io.ridgeline.engine.ShardSettings;
+import io.ridgeline.engine.Timings;
+import io.ridgeline.engine.context.ReplicaContext;
+import io.ridgeline.engine.message.Message;
+import io.ridgeline.spi.Incarnation;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.quorum.Quorum;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
+import io.ridgeline.spi.storage.LogPosition;
+import io.ridgeline.spi.transport.Lane;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+
+/// The log keeps its members and its own standing among them, which must follow every change.
+class ReplicaLogTest {
+    private static final PartitionId P = new PartitionId(1);
+    private static final NodeId A = new NodeId("a");
+    private static final NodeId B = new NodeId("b");
+
+    private final ReplicaLog log =
+            new ReplicaLog(
+                    new NodeA(), new Placement(List.of(A), true), new MemoryBucket(1).open(P));
+    private final Member self = new Member(A, log.storageId());
+    private final Member other = new Member(B, new UUID(0, 0xB));
+
+    private record Standing(
+            List<NodeId> members, boolean isSole, boolean isNamed, boolean isVoter) {}
+
+    private Standing standing() {
+        return new Standing(
+                List.copyOf(log.memberships().nodes()), log.isSole(), log.isNamed(), log.isVoter());
+    }
+
+    private static Entry configuration(long index, long epoch, Member... members) {
+        Quorum all = new Quorum(members.length, members.length, members.length);
+        return Entry.of(
+                P,
+                new LogPosition(index, epoch),
+                EntryKind.CONFIGURATION,
+                new Configuration(List.of(members), all, 1).encode());
+    }
+
+    @Test
+    void aLayoutEndsTheClaimOfAnEmptyLogToBeTheOnlyOne() {
+        assertThat(standing()).isEqualTo(new Standing(List.of(), true, false, true));
+
+        log.place(List.of(A));
+
+        assertThat(standing()).isEqualTo(new Standing(List.of(), false, false, false));
+    }
+
+    @Test
+    void aMemberCountsFromItsConfigurationUntilItsRemovalIsConfirmed() {
+        log.append(configuration(1, 1, self));
+        assertThat(standing()).isEqualTo(new Standing(List.of(A), true, true, true));
+
+        log.append(configuration(2, 1, other));
+        assertThat(standing()).isEqualTo(new Standing(List.of(A, B), false, true, true));
+
+        log.confirm(2);
+        assertThat(standing()).isEqualTo(new Standing(List.of(B), false, false, false));
+    }
+
+    @Test
+    void aDroppedConfigurationDoesNotCount() {
+        log.append(configuration(1, 1, other));
+        log.append(configuration(2, 1, self, other));
+        assertThat(standing()).isEqualTo(new Standing(List.of(A, B), false, true, true));
+
+        EpochStart start = new EpochStart(new Incarnation(B, 1), EpochStart.Reason.TAKEOVER);
+        log.apply(
+                new LogPosition(1, 1),
+                List.of(Entry.of(P, new LogPosition(2, 2), EntryKind.EPOCH_START, start.encode())),
+                2);
+
+        assertThat(standing()).isEqualTo(new Standing(List.of(B), false, false, false));
+    }
+
+    @Test
+    void aFormattedLogIsNotNamed() {
+        log.place(List.of(A, B));
+        log.append(configuration(1, 1, self, other));
+
+        log.format();
+
+        assertThat(standing()).isEqualTo(new Standing(List.of(), false, false, false));
+    }
+
+    /// The context of node `a`, which ignores all effects.
+    private static final class NodeA implements ReplicaContext {
+        @Override
+        public PartitionId partition() {
+            return P;
+        }
+
+        @Override
+        public ShardSettings settings() {
+            return new ShardSettings(
+                    new Incarnation(A, 1),
+                    0,
+                    new UUID(8, 8),
+                    new TreeMap<>(),
+                    n -> new Quorum(n, n, n),
+                    AdaptationPolicy.OFF,
+                    Limits.DEFAULT,
+                    Timings.DEFAULT,
+                    Protocol.VERSIONS);
+        }
+
+        @Override
+        public Lineage lineage() {
+            throw new AssertionError("there are no splits");
+        }
+
+        @Override
+        public long now() {
+            return 0;
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return new Random(1);
+        }
+
+        @Override
+        public boolean isShuttingDown() {
+            return false;
+        }
+
+        @Override
+        public long clientBytesFree() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public void reserveDisk(long bytes) {}
+
+        @Override
+        public void wakeBy(long atNanos) {}
+
+        @Override
+        public void touch() {}
+
+        @Override
+        public void awaitSync() {}
+
+        @Override
+        public void publish() {}
+
+        @Override
+        public void send(NodeId to, Lane lane, Message message) {}
+
+        @Override
+        public void piggybackWatermark(NodeId to) {}
+
+        @Override
+        public void record(EngineEvent event) {}
+
+        @Override
+        public void halt(String reason, Cause cause) {}
+    }
+}
