@@ -176,10 +176,10 @@ final class MessageDispatcher {
 
     private void finishIfIdle() {
         synchronized (this) {
-            boolean idle =
-                    lanes.values().stream()
-                            .allMatch(each -> !each.running && each.messages.isEmpty());
-            if (!ended || !open || !idle) {
+            if (!ended
+                    || !open
+                    || lanes.values().stream()
+                            .anyMatch(each -> each.running || !each.messages.isEmpty())) {
                 return;
             }
             // Ensures that finish() runs only once.
