@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 /// driver on each node.
 ///
 /// It stores nothing. If it is lost, the locks of its transactions become overdue, and the drivers
-/// on their nodes [#resolve] them. Deterministic, and for one thread.
+/// on their nodes [#resolve] them. Deterministic, and for one thread at a time.
 public final class TransactionDriver {
     private static final long STEP_TIMEOUT_NANOS = 3_000_000_000L;
     private static final long FIRST_PAUSE_NANOS = 5_000_000;
     private static final long PAUSE_NANOS_MAX = 200_000_000;
 
-    /// The surroundings of a driver. Its callbacks run later, on the driver's thread.
+    /// The surroundings of a driver.
     public interface Host {
         /// {@return the time on the clock of the shards}
         long nowNanos();
@@ -36,10 +36,11 @@ public final class TransactionDriver {
         /// {@return the partition of a key}
         PartitionId partitionOf(String key);
 
-        /// Passes a request to the shard of its partition on this node.
+        /// Passes a request to the shard of its partition on this node. The reply comes later, not
+        /// during a task of the driver.
         void submit(ExecuteTransaction request);
 
-        /// Runs a task on the driver's thread. Any thread may call this.
+        /// Runs a task of the driver, while no other one runs. Any thread may call this.
         void schedule(long delayNanos, Runnable task);
     }
 

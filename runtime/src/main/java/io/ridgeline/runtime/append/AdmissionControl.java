@@ -19,14 +19,22 @@ final class AdmissionControl {
 
     /// Admits an append if there is memory for it.
     ///
-    /// @return whether it was admitted; then it must be released
+    /// @return whether it was admitted; then it must be cancelled, or counted and released
     boolean tryAcquire(int appendBytes) {
-        if (!memory.tryTake(appendBytes + APPEND_OVERHEAD_BYTES)) {
-            return false;
-        }
-        appends.getAndIncrement();
+        return memory.tryTake(appendBytes + APPEND_OVERHEAD_BYTES);
+    }
+
+    /// Releases an admitted append that was not counted.
+    void cancel(int appendBytes) {
+        memory.release(appendBytes + APPEND_OVERHEAD_BYTES);
+    }
+
+    /// Counts admitted appends for the metrics, once for a whole batch.
+    ///
+    /// @param appendBytes the sum of their bytes
+    void count(int count, long appendBytes) {
+        appends.getAndAdd(count);
         bytes.getAndAdd(appendBytes);
-        return true;
     }
 
     /// Releases appends that were answered.
@@ -38,12 +46,12 @@ final class AdmissionControl {
         memory.release(appendBytes + (long) count * APPEND_OVERHEAD_BYTES);
     }
 
-    /// {@return the number of admitted appends}
+    /// {@return the number of counted appends}
     int appends() {
         return appends.get();
     }
 
-    /// {@return the bytes of the admitted appends}
+    /// {@return the bytes of the counted appends}
     long bytes() {
         return bytes.get();
     }

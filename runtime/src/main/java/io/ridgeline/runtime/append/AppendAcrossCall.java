@@ -33,14 +33,14 @@ final class AppendAcrossCall {
 
     private final AppendRouter router;
     private final AdmissionControl admission;
-    private final DriverThread driver;
+    private final DriverHost driver;
     private final StreamObserver<EncodedMessage> response;
     private final CallAccess access = CallAccess.current();
 
     AppendAcrossCall(
             AppendRouter router,
             AdmissionControl admission,
-            DriverThread driver,
+            DriverHost driver,
             StreamObserver<EncodedMessage> response) {
         this.router = router;
         this.admission = admission;
@@ -113,6 +113,7 @@ final class AppendAcrossCall {
             throw new RefusedException(
                     AppendRouter.overloaded(driver.partitionOf(transaction.deciding().key())));
         }
+        admission.count(1, bytes);
         long now = System.nanoTime();
         // The caller should learn the reason before it gives up.
         long timeoutNanos =

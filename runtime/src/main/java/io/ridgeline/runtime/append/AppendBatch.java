@@ -34,14 +34,14 @@ final class AppendBatch implements ShardInput {
 
     private final Map<PendingAppend, WriteSpan> spans = new LinkedHashMap<>();
 
-    /// The number of appends that the current turn has answered. Used on the shard's thread only.
+    /// The number of answers that are not delivered yet. Used on the shard's thread only.
     private int answered;
 
     private long answeredBytes;
     private long answeredNanos;
     private boolean answeredByOtherNode;
 
-    /// @param onAnswered called at the end of each turn that answered some of the appends
+    /// @param onAnswered called after the shard has answered some of the appends
     /// @param arrivedNanos the time at which the message arrived
     AppendBatch(
             ShardLoop loop, AdmissionControl admission, Runnable onAnswered, long arrivedNanos) {
@@ -62,11 +62,13 @@ final class AppendBatch implements ShardInput {
     }
 
     void submit() {
+        admission.count(appends, bytes);
         loop.submit(this);
     }
 
     /// Submits the batch, or executes it on the calling thread if the shard is idle.
     void submitOrRun() {
+        admission.count(appends, bytes);
         loop.submitOrRun(this);
     }
 
@@ -111,13 +113,13 @@ final class AppendBatch implements ShardInput {
         if (answered == 0) {
             answeredNanos = System.nanoTime();
             answeredByOtherNode = forwarded;
-            loop.afterTurn(this::afterTurn);
+            loop.deliver(this::deliver);
         }
         answered++;
         answeredBytes += appendBytes;
     }
 
-    private void afterTurn() {
+    private void deliver() {
         int count = answered;
         long released = answeredBytes;
         answered = 0;

@@ -47,7 +47,7 @@ public final class AppendRouter {
     private final UnreadResponses unreadResponses;
     private final SchemaValidator schemas;
     private final AdmissionControl admission;
-    private final DriverThread driver;
+    private final DriverHost driver;
     private final int callAppendsMax;
     private final long callBytesMax;
     private volatile boolean stopping;
@@ -76,7 +76,7 @@ public final class AppendRouter {
         this.unreadResponses = unreadResponses;
         this.schemas = schemas;
         this.admission = new AdmissionControl(memory);
-        this.driver = new DriverThread(partitions);
+        this.driver = new DriverHost(partitions);
         this.callAppendsMax = callAppendsMax;
         this.callBytesMax = callBytesMax;
     }
@@ -271,7 +271,7 @@ public final class AppendRouter {
                                     partition.id(), target, deadline - nowNanos);
             Refusal refused = forwarded == null ? null : forwarded.admit(addresses);
             if (refused != null) {
-                admission.release(1, append.bytes());
+                admission.cancel(append.bytes());
                 return new PendingAppend(append.bytes(), refused);
             }
             AppendBatch batch = batch(partition.loop());

@@ -19,6 +19,7 @@ import io.ridgeline.spi.transport.Lane;
 import io.ridgeline.spi.transport.Transport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -35,9 +36,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The event loop of a bucket: one thread that runs the engine on the inputs of the bucket.
 ///
-/// Each turn takes all inputs that have arrived, passes them to the shard, syncs the log once, and
-/// sends the answers. Inputs that arrive meanwhile wait for the next turn, so batches grow with the
-/// load, and no timer delays a write (decision 1).
+/// Each turn takes all inputs that have arrived, passes them to the shard, answers the writes that
+/// they have confirmed, syncs the log once, and answers the writes that the sync has confirmed.
+/// Inputs that arrive meanwhile wait for the next turn, so batches grow with the load, and no timer
+/// delays a write (decision 1).
 public final class ShardLoop implements Ports {
     private static final Logger LOG = Logger.getLogger(ShardLoop.class);
 
@@ -61,9 +63,10 @@ public final class ShardLoop implements Ports {
     private final MemoryShare replicationMemory;
     private final Mailbox mailbox = new Mailbox();
     private final Shard shard;
-    private final Map<PartitionId, Partition> partitions = new TreeMap<>();
+    private final Map<PartitionId, Partition> partitions = new HashMap<>();
     private final List<Partition> published = new ArrayList<>();
     private final List<Partition> begun = new ArrayList<>();
+    private final List<Runnable> answers = new ArrayList<>();
     private final List<Runnable> afterTurn = new ArrayList<>();
     private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -257,6 +260,13 @@ public final class ShardLoop implements Ports {
         afterTurn.add(task);
     }
 
+    /// Runs a task that delivers results of appends, once the shard has published its watermarks. A
+    /// result does not depend on the next sync, so it does not wait for it. Called on the shard's
+    /// thread.
+    public void deliver(Runnable task) {
+        answers.add(task);
+    }
+
     /// Reports the latency of answered appends to the listener. Called on the shard's thread.
     ///
     /// @see ShardLoopListener#onAnswered
@@ -412,6 +422,10 @@ public final class ShardLoop implements Ports {
         turnTimes.syncedAt = turnTimes.sentAt;
         boolean writes = !storageFailed && bucket.isDirty();
         if (writes) {
+            // Acknowledgements in this turn have confirmed earlier writes.
+            if (begun.isEmpty()) {
+                runAll(answers);
+            }
             sync();
             maintenanceDue = true;
         }
@@ -430,13 +444,8 @@ public final class ShardLoop implements Ports {
             begun.forEach(child -> child.parents().forEach(Partition::notifyListener));
             begun.clear();
         }
-        if (!afterTurn.isEmpty()) {
-            // These tasks add none, since the shard gives no answers while they run.
-            for (int i = 0; i < afterTurn.size(); i++) {
-                afterTurn.get(i).run();
-            }
-            afterTurn.clear();
-        }
+        runAll(answers);
+        runAll(afterTurn);
         traces.afterTurn(turnTimes, writes && !storageFailed);
         turnTimes = new TurnTimes();
         if (writes) {
@@ -445,6 +454,14 @@ public final class ShardLoop implements Ports {
         if (appends > 0) {
             listener.onTurn(this, appends, bytes);
         }
+    }
+
+    private static void runAll(List<Runnable> tasks) {
+        // These tasks add none, since the shard gives no answers while they run.
+        for (int i = 0; i < tasks.size(); i++) {
+            tasks.get(i).run();
+        }
+        tasks.clear();
     }
 
     private void onPublished(Partition partition) {

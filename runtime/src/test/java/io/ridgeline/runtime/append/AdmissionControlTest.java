@@ -16,9 +16,13 @@ class AdmissionControlTest {
         assertThat(admission.tryAcquire(60)).isFalse();
         assertThat(admission.tryAcquire(40)).isTrue();
         assertThat(admission.tryAcquire(0)).isFalse();
+        admission.count(2, 100);
         assertThat(admission.appends()).isEqualTo(2);
         assertThat(admission.bytes()).isEqualTo(100);
         admission.release(1, 60);
+        assertThat(admission.bytes()).isEqualTo(40);
+        assertThat(admission.tryAcquire(60)).isTrue();
+        admission.cancel(60);
         assertThat(admission.bytes()).isEqualTo(40);
         assertThat(admission.tryAcquire(60)).isTrue();
     }

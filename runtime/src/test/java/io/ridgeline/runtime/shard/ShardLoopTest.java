@@ -122,6 +122,21 @@ class ShardLoopTest {
     }
 
     @Test
+    void resultsDoNotWaitForTheSyncOfLaterWrites() {
+        List<String> steps = new CopyOnWriteArrayList<>();
+        log.duringSync = () -> steps.add("sync");
+
+        loop.submit((_, _) -> {
+            loop.afterTurn(() -> steps.add("end of turn"));
+            loop.deliver(() -> steps.add("result"));
+            log.write();
+        });
+
+        await().until(() -> steps.size() == 3);
+        assertThat(steps).containsExactly("result", "sync", "end of turn");
+    }
+
+    @Test
     void maintenanceContinuesUntilNothingIsLeft() {
         write(1, SMALL);
 

@@ -9,6 +9,7 @@ import io.ridgeline.engine.transaction.TransactionResult;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardInput;
+import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.spi.PartitionId;
 import java.util.Objects;
 import java.util.UUID;
@@ -19,22 +20,25 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the node's [TransactionDriver] on a thread that exists only while there is work.
-/// Thread-safe.
-final class DriverThread implements TransactionDriver.Host {
-    private static final Logger LOG = Logger.getLogger(DriverThread.class);
+/// Runs the node's [TransactionDriver], one task at a time. Thread-safe.
+///
+/// The driver never blocks, so a task runs on the thread that causes it. A shard thus submits the
+/// next steps of all transactions that it has answered, and its next turn takes them as one batch.
+/// Only pauses need a timer, whose thread exists while there are some.
+final class DriverHost implements TransactionDriver.Host {
+    private static final Logger LOG = Logger.getLogger(DriverHost.class);
 
     private final Supplier<@Nullable PartitionTable> partitions;
-    private final ScheduledThreadPoolExecutor thread =
+    private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(
                     1, Thread.ofPlatform().daemon().name("ridgeline-transactions").factory());
     private final TransactionDriver driver;
 
     /// @param partitions returns null until the node has opened its partitions
-    DriverThread(Supplier<@Nullable PartitionTable> partitions) {
+    DriverHost(Supplier<@Nullable PartitionTable> partitions) {
         this.partitions = partitions;
-        thread.setKeepAliveTime(1, TimeUnit.MINUTES);
-        thread.allowCoreThreadTimeOut(true);
+        timer.setKeepAliveTime(1, TimeUnit.MINUTES);
+        timer.allowCoreThreadTimeOut(true);
         driver = new TransactionDriver(this, UUID.randomUUID().getLeastSignificantBits());
     }
 
@@ -68,22 +72,26 @@ final class DriverThread implements TransactionDriver.Host {
 
     @Override
     public void submit(ExecuteTransaction request) {
-        partition(request.transaction().partitionKey()).loop().submit(new Step(request));
+        ShardLoop loop = partition(request.transaction().partitionKey()).loop();
+        loop.submit(
+                new Step(request.withReply(result -> loop.deliver(() -> request.answer(result)))));
     }
 
     @Override
     public void schedule(long delayNanos, Runnable task) {
-        var _ =
-                thread.schedule(
-                        () -> {
-                            try {
-                                task.run();
-                            } catch (RuntimeException e) {
-                                LOG.error("internal error in a transaction over several keys", e);
-                            }
-                        },
-                        delayNanos,
-                        TimeUnit.NANOSECONDS);
+        if (delayNanos == 0) {
+            run(task);
+        } else {
+            var _ = timer.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private synchronized void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            LOG.error("internal error in a transaction over several keys", e);
+        }
     }
 
     private record Step(ExecuteTransaction request) implements ShardInput {
