@@ -61,7 +61,10 @@ public final class AppendAcross {
                 .command(
                         EventStoreGrpc.getAppendAcrossMethod(),
                         request,
-                        NodeSelector.any(feeds.nodes(), false))
+                        NodeSelector.forWrite(
+                                feeds.nodes(),
+                                feeds.refresher(),
+                                parts.isEmpty() ? "" : parts.get(0).partitionKey()))
                 .handle((response, failed) -> {
                     if (failed == null) {
                         return result(response);

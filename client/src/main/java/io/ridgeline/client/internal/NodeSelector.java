@@ -29,6 +29,9 @@ public final class NodeSelector {
 
     private boolean anyFailed;
 
+    /// The node for the first attempt, if it is usable; null for none in particular.
+    private @Nullable Node preferred;
+
     /// What it takes to answer a request.
     private enum Needed {
         /// One node that holds the requested partitions.
@@ -56,6 +59,18 @@ public final class NodeSelector {
     public static NodeSelector any(Nodes nodes, boolean divisible) {
         return new NodeSelector(
                 nodes, List::of, () -> {}, divisible ? Needed.SEVERAL_NODES : Needed.ONE_NODE);
+    }
+
+    /// {@return a selector for a write that any node can take} It begins with the coordinator of
+    /// the key, which need not forward it.
+    public static NodeSelector forWrite(
+            Nodes nodes, ClusterMapRefresher refresher, String partitionKey) {
+        NodeSelector selector = any(nodes, false);
+        selector.preferred = nodes.map().coordinatorOf(Slots.slotOf(partitionKey));
+        if (selector.preferred == null) {
+            refresher.refreshIfDue();
+        }
+        return selector;
     }
 
     /// {@return a selector for a request that only the coordinator of a partition can answer}
@@ -96,6 +111,9 @@ public final class NodeSelector {
 
     /// {@return the node for the next attempt; null if all nodes are backing off}
     @Nullable Node next(long nowNanos) {
+        if (preferred != null && preferred.isUsable(nowNanos)) {
+            return preferred;
+        }
         List<Node> holding = holding();
         Node any = nodes.any(nowNanos);
         if (holding.isEmpty() || (!anyFailed && any != null && holding.contains(any))) {
@@ -128,6 +146,10 @@ public final class NodeSelector {
     ///
     /// @return whether the refusal named other nodes, so that the next attempt needs no pause
     boolean failed(Node node, Failure failure) {
+        if (node == preferred && failure.code() != ErrorCode.LOCKED) {
+            nodes.unroute(node);
+        }
+        preferred = null;
         if (failure.code() == ErrorCode.NOT_REPLICA) {
             onWrongNode.run();
             List<Node> holders = named(failure, "replica_addresses");

@@ -8,6 +8,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.ridgeline.api.v1.AppendAcrossRequest;
+import io.ridgeline.api.v1.AppendAcrossResponse;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.AppendResult;
@@ -67,6 +69,15 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
             answers.onNext(result.getAppended());
             answers.onCompleted();
         }
+    }
+
+    /// Only records the parts.
+    @Override
+    public void appendAcross(
+            AppendAcrossRequest request, StreamObserver<AppendAcrossResponse> answers) {
+        server.appendRequests.addAll(request.getPartsList());
+        answers.onNext(AppendAcrossResponse.getDefaultInstance());
+        answers.onCompleted();
     }
 
     /// {@return the status for an error, as `docs/reference/errors-and-limits.md` defines it}
