@@ -87,7 +87,7 @@ final class OpenSegment implements AutoCloseable {
     }
 
     private void writeZeros(int bytes) throws IOException {
-        file.write(ZEROS.duplicate().limit(bytes), allocatedEnd);
+        file.fill(ZEROS.duplicate().limit(bytes), allocatedEnd);
         allocatedEnd += bytes;
     }
 

@@ -21,6 +21,11 @@ public interface DiskFile extends AutoCloseable {
     /// @throws Disk.FullException if there is not enough space
     void write(ByteBuffer from, long offset) throws IOException;
 
+    /// Writes like [#write], to a range that many small writes will overwrite.
+    default void fill(ByteBuffer from, long offset) throws IOException {
+        write(from, offset);
+    }
+
     /// Makes the content and the length of the file survive a power cut.
     void sync() throws IOException;
 

@@ -172,6 +172,7 @@ public final class RealDisk implements Disk {
     }
 
     private static final class RealFile implements DiskFile {
+        private static final int FILL_BYTES = 64 << 10;
         private final Path path;
         private final OpenOption[] options;
         private volatile FileChannel channel;
@@ -242,6 +243,17 @@ public final class RealDisk implements Disk {
                 if (interrupted) {
                     Thread.currentThread().interrupt();
                 }
+            }
+        }
+
+        /// Linux caches a file in units as large as the writes that created them, and each later
+        /// write and sync of a unit visits all of its blocks.
+        @Override
+        public void fill(ByteBuffer from, long offset) throws IOException {
+            for (long at = offset; from.hasRemaining(); at += FILL_BYTES) {
+                int length = Math.min(FILL_BYTES, from.remaining());
+                write(from.slice(from.position(), length), at);
+                from.position(from.position() + length);
             }
         }
 
