@@ -27,6 +27,7 @@ final class LogWriter implements AutoCloseable {
     private static final int BUFFER_KEPT_BYTES = 4 << 20;
 
     private static final int PAGE = SegmentHeader.PAGE_BYTES;
+    private static final byte[] ZERO_PAGE = new byte[PAGE];
 
     /// Provides the state of all partitions for the header of a new segment.
     @FunctionalInterface
@@ -57,6 +58,9 @@ final class LogWriter implements AutoCloseable {
     private long lastControl;
     private int previousBatch;
     private boolean isMarked = true;
+
+    /// Whether nothing but zeros follows the current batch. During a recovery, torn data may.
+    private boolean isTailClear;
 
     /// The current batch. Its header is written last.
     private ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES_MIN);
@@ -170,7 +174,7 @@ final class LogWriter implements AutoCloseable {
     long putAllocated(ByteBuffer record, boolean isControl) {
         int length = record.remaining();
         int at = Batch.HEADER_BYTES + bodyBytes;
-        ensureBuffer(at + length + Batch.ALIGNMENT);
+        ensureBuffer(at + length + Batch.ALIGNMENT + PAGE);
         buffer.put(at, record, record.position(), length);
         if (isControl) {
             byte[] copy = new byte[length];
@@ -279,7 +283,7 @@ final class LogWriter implements AutoCloseable {
         int copyAt = (unpadded + PAGE - 1 & -PAGE) - position;
         ByteBuffer padding = Records.padding(copyAt - Batch.HEADER_BYTES - bodyBytes);
         byte[] copied = controls.toByteArray();
-        ensureBuffer(copyAt + Batch.HEADER_BYTES + copied.length + Batch.ALIGNMENT);
+        ensureBuffer(copyAt + Batch.HEADER_BYTES + copied.length + Batch.ALIGNMENT + PAGE);
         buffer.put(Batch.HEADER_BYTES + bodyBytes, padding, 0, padding.remaining());
         bodyBytes += padding.remaining();
         seal(0, bodyBytes, false);
@@ -315,18 +319,35 @@ final class LogWriter implements AutoCloseable {
                 segment.write(header, 0);
                 header = null;
             }
-            segment.write(buffer.duplicate().clear().limit(total), position);
+            int length = padToPage(total, segment.allocatedEnd());
+            segment.write(buffer.duplicate().clear().limit(length), position);
             segment.sync();
         } catch (Disk.FullException e) {
             // The space was allocated, so the disk has failed.
             throw new IOException(e.getMessage(), e);
         }
         position += total;
+        isTailClear = true;
         bodyBytes = 0;
         controls.reset();
         if (buffer.capacity() > BUFFER_KEPT_BYTES) {
             buffer = ByteBuffer.allocateDirect(BUFFER_BYTES_MIN);
         }
+    }
+
+    /// Extends a write that begins a page with zeros up to the end of that page. For a partial
+    /// write, the system would first read the page from the disk, unless it is still cached.
+    ///
+    /// @return the length of the write
+    private int padToPage(int length, int allocatedEnd) {
+        int pageEnd = position + length + PAGE - 1 & -PAGE;
+        if (!isTailClear || pageEnd - PAGE < position || pageEnd > allocatedEnd) {
+            return length;
+        }
+        int padded = pageEnd - position;
+
+        buffer.put(length, ZERO_PAGE, 0, padded - length);
+        return padded;
     }
 
     /// Writes an empty batch as a mark, which proves that the last batch is durable. Does nothing
