@@ -42,9 +42,14 @@ public final class Comparison implements Callable<Integer> {
     /// The modes that replace the usual comparison, with the other options that each one accepts.
     private static final Map<String, List<String>> MODES =
             Map.of(
-                    "--baseline", List.of("--seconds", "--warm-up", "--rounds"),
-                    "--growth", List.of("--seconds", "--warm-up"),
-                    "--turns", List.of("--seconds", "--warm-up", "--nodes"));
+                    "--baseline",
+                    List.of("--seconds", "--warm-up", "--rounds"),
+                    "--growth",
+                    List.of("--seconds", "--warm-up"),
+                    "--writes",
+                    List.of("--seconds", "--warm-up", "--previous"),
+                    "--turns",
+                    List.of("--seconds", "--warm-up", "--nodes"));
 
     @Spec CommandSpec spec;
 
@@ -122,6 +127,18 @@ public final class Comparison implements Callable<Integer> {
                             + " of these numbers of million events. Prints a table.")
     List<Integer> growth = List.of();
 
+    @Option(
+            names = "--writes",
+            description =
+                    "Only measure the write path of three nodes against its targets. Prints a table.")
+    boolean onlyWrites;
+
+    @Option(
+            names = "--previous",
+            paramLabel = "CHECKOUT",
+            description = "For --writes: an earlier release, whose CPU time is compared.")
+    @Nullable Path previous;
+
     private final Map<String, String> ratios = new LinkedHashMap<>();
 
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -145,6 +162,9 @@ public final class Comparison implements Callable<Integer> {
         try {
             if (withBaseline) {
                 compareWithBaseline(contenders, folder);
+            } else if (onlyWrites) {
+                System.out.print(
+                        new WritesTable(root, previous, folder, seconds, warmUpSeconds).measure());
             } else if (!growth.isEmpty()) {
                 System.out.print(
                         new GrowthTable(root, folder, seconds, warmUpSeconds)

@@ -99,7 +99,8 @@ final class RidgelineCluster implements RatedContender {
                 Processes.run(bench(what, "--seconds", Integer.toString(seconds))));
     }
 
-    private double cpuSeconds() {
+    /// {@return the CPU time that all nodes have taken so far}
+    double cpuSeconds() {
         ProcessHandle main = process.toHandle();
         return Stream.concat(Stream.of(main), main.descendants())
                 .mapToDouble(Processes::cpuSeconds)
