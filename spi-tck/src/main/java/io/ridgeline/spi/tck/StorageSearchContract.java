@@ -13,13 +13,16 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.storage.support.Term;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
@@ -38,6 +41,12 @@ public abstract sealed class StorageSearchContract extends StorageReadContract
 
     /// {@return whether the storage indexes types and tags, and knows if a log has trims}
     protected boolean hasQueryIndex() {
+        return false;
+    }
+
+    /// {@return whether the storage indexes types, tags and categories over all partition keys, and
+    /// the names of streams}
+    protected boolean hasFilterIndex() {
         return false;
     }
 
@@ -193,6 +202,229 @@ public abstract sealed class StorageSearchContract extends StorageReadContract
             assertThat(all.sequences()).hasSize(3_001);
             assertThat(all.examined()).isLessThan(3_100);
             assertThat(all.examinedMax()).isLessThanOrEqualTo(1_100);
+        }
+    }
+
+    @Nested
+    class SearchesOverAllKeys {
+        /// The last two are ordered differently in UTF-16.
+        private static final List<String> PARTS =
+                List.of("a", "B", "a-", "a/", "b:", "-", "é%", "_", "\uFF21", "\uD83D\uDE00");
+
+        private static final StreamKey START = new StreamKey("", "");
+
+        private final SplittableRandom random = new SplittableRandom(2);
+
+        /// {@return a number of which low values are common, and high ones rare}
+        private int skewed() {
+            return random.nextInt(1 << random.nextInt(7));
+        }
+
+        private String name(int parts) {
+            return String.join(
+                    "",
+                    Stream.generate(() -> PARTS.get(random.nextInt(PARTS.size())))
+                            .limit(parts)
+                            .toList());
+        }
+
+        private List<Tag> tags() {
+            return Stream.generate(() -> new Tag("t", "é" + skewed()))
+                    .limit(random.nextInt(3))
+                    .toList();
+        }
+
+        private void appendRandom(int count) {
+            for (int i = 0; i < count; i++) {
+                String key = name(1 + random.nextInt(3));
+                appendEvents(
+                        key,
+                        1 + random.nextInt(3),
+                        _ ->
+                                event(
+                                        random.nextBoolean() ? key : name(3),
+                                        "T" + skewed(),
+                                        tags(),
+                                        1));
+                if (i % 100 == 0) {
+                    TestEntries.append(log, P, 1, EntryKind.EPOCH_START, "");
+                }
+            }
+        }
+
+        private Selection selection() {
+            Supplier<Query.Item> items =
+                    () ->
+                            new Query.Item(
+                                    Stream.generate(() -> "T" + skewed())
+                                            .limit(random.nextInt(3))
+                                            .toList(),
+                                    tags());
+            return new Selection(
+                    Stream.generate(() -> name(1 + random.nextInt(2)))
+                            .limit(random.nextInt(3))
+                            .toList(),
+                    random.nextInt(4) == 0
+                            ? Query.ALL
+                            : new Query(
+                                    Stream.generate(items).limit(1 + random.nextInt(2)).toList()));
+        }
+
+        private void compareWithScan() {
+            List<Entry> entries = all();
+            for (int i = 0; i < 60; i++) {
+                int lastIndex =
+                        random.nextBoolean() ? entries.size() : random.nextInt(entries.size() + 1);
+                List<Entry> visible = entries.subList(0, lastIndex);
+                Selection selection = selection();
+                Direction direction = i % 2 == 0 ? Direction.FORWARD : Direction.BACKWARD;
+                long sequence =
+                        switch (random.nextInt(5)) {
+                            case 0 -> -1;
+                            case 1 -> Long.MAX_VALUE;
+                            default -> random.nextLong(log.state().nextSequence() + 1);
+                        };
+                int bytesMax = 2_048 << random.nextInt(8);
+                assertThat(
+                                SelectionResult.of(
+                                                log.reader(),
+                                                selection,
+                                                sequence,
+                                                direction,
+                                                lastIndex,
+                                                bytesMax)
+                                        .sequences())
+                        .as(
+                                "%s %s from %d up to index %d",
+                                selection, direction, sequence, lastIndex)
+                        .isEqualTo(SelectionResult.scan(visible, selection, sequence, direction));
+
+                String prefix = name(random.nextInt(3));
+                String name = prefix + name(random.nextInt(2));
+                StreamKey after = random.nextBoolean() ? START : new StreamKey(name(1), name);
+                int countMax = 1 << random.nextInt(11);
+                Optional<List<StreamKey>> listed =
+                        log.reader().streams(prefix, after, lastIndex, countMax);
+                if (hasFilterIndex() || listed.isPresent()) {
+                    assertThat(listed)
+                            .as(
+                                    "streams with '%s' after %s up to index %d",
+                                    prefix, after, lastIndex)
+                            .contains(SelectionResult.streams(visible, prefix, after, countMax));
+                }
+            }
+        }
+
+        @Test
+        void findTheSameEventsAndStreamsAsAScan() {
+            compareWithScan();
+            for (int i = 0; i < 5; i++) {
+                appendRandom(130);
+                persist();
+            }
+            trim(all().getFirst().transaction().streams().getFirst(), 1);
+            persist();
+            compareWithScan();
+            appendRandom(80);
+            bucket.sync();
+            log.truncateAfter(log.state().last().index() - 40);
+            appendRandom(40);
+            compareWithScan();
+            log.format();
+            appendRandom(20);
+            compareWithScan();
+            persist();
+            compareWithScan();
+        }
+
+        @Test
+        void neverMisplaceVeryLongNames() {
+            String start = "long-" + "é".repeat(4_000);
+            for (int i = 0; i < 12; i++) {
+                int number = i * 5 % 12;
+                appendEvents(
+                        "k".repeat(8_000), 20, _ -> event(start + number, start, List.of(), 1));
+            }
+            persist();
+            Selection selection =
+                    new Selection(
+                            List.of(start + 1),
+                            new Query(List.of(new Query.Item(List.of(start), List.of()))));
+            assertThat(select(selection, Direction.FORWARD).sequences()).hasSize(60);
+            StreamKey after = new StreamKey("l", start + 3);
+            log.reader()
+                    .streams(start, after, Long.MAX_VALUE, 4)
+                    .ifPresent(listed ->
+                            assertThat(listed)
+                                    .isEqualTo(SelectionResult.streams(all(), start, after, 4)));
+        }
+
+        @Test
+        void examineFewEventsWithAnIndex() {
+            assumeTrue(hasFilterIndex(), "the storage scans");
+            for (int i = 0; i < 300; i++) {
+                String stream = i % 100 == 50 ? "acme/rare-" + i : "acme/common-" + i;
+                boolean isRare = i % 100 == 50;
+                appendEvents(
+                        stream,
+                        isRare ? 1 : 10,
+                        _ ->
+                                event(
+                                        stream,
+                                        isRare ? "Rare" : "Common",
+                                        isRare ? List.of(COMMON, RARE) : List.of(COMMON),
+                                        1));
+            }
+            persist();
+            for (Selection selection :
+                    List.of(
+                            selection(List.of(), List.of("Rare", "Absent"), List.of()),
+                            selection(List.of(), List.of(), List.of(RARE)),
+                            selection(List.of("acme/rare-"), List.of(), List.of()),
+                            selection(List.of("acme/"), List.of("Rare"), List.of(COMMON)))) {
+                for (Direction direction : Direction.values()) {
+                    SelectionResult result = select(selection, direction);
+                    assertThat(result.sequences()).containsExactlyInAnyOrder(500L, 1_491L, 2_482L);
+                    assertThat(result.examined()).as("%s %s", selection, direction).isEqualTo(3);
+                }
+            }
+        }
+
+        @Test
+        void getThroughLongListsWithoutACommonEvent() {
+            for (int i = 0; i < 2_200; i++) {
+                boolean isEven = i % 2 == 0;
+                appendEvents(
+                        KEY,
+                        1,
+                        _ ->
+                                event(
+                                        KEY,
+                                        isEven ? "Even" : "Odd",
+                                        isEven ? List.of() : List.of(RARE),
+                                        1));
+            }
+            appendEvents(KEY, 1, _ -> event(KEY, "Even", List.of(RARE), 1));
+            persist();
+            for (Direction direction : Direction.values()) {
+                assertThat(
+                                select(
+                                                selection(
+                                                        List.of(), List.of("Even"), List.of(RARE)),
+                                                direction)
+                                        .sequences())
+                        .containsExactly(2_200L);
+            }
+        }
+
+        private Selection selection(List<String> prefixes, List<String> types, List<Tag> tags) {
+            return new Selection(prefixes, new Query(List.of(new Query.Item(types, tags))));
+        }
+
+        private SelectionResult select(Selection selection, Direction direction) {
+            long start = direction == Direction.FORWARD ? 0 : Long.MAX_VALUE;
+            return SelectionResult.of(
+                    log.reader(), selection, start, direction, log.state().last().index(), 1 << 20);
         }
     }
 

@@ -1,15 +1,34 @@
 package io.ridgeline.spi.event;
 
+import java.util.Comparator;
+
 /// The unique name of a stream. Streams with the same id under different partition keys are
 /// different streams.
 ///
 /// @param partitionKey the key that determines the partition; by default, the id of the stream
 /// @param stream the id of the stream
+
 public record StreamKey(String partitionKey, String stream) {
+    /// The order in which streams are listed: by id, and then by partition key. Texts are compared
+    /// by code points, which is also the order of their bytes in UTF-8.
+    public static final Comparator<StreamKey> BY_NAME =
+            Comparator.comparing(StreamKey::stream, StreamKey::compareCodePoints)
+                    .thenComparing(StreamKey::partitionKey, StreamKey::compareCodePoints);
+
     /// Keeps one instance of equal names, so that most comparisons read a single text.
     public StreamKey {
         if (partitionKey.equals(stream)) {
             partitionKey = stream;
         }
+    }
+
+    private static int compareCodePoints(String one, String other) {
+        int length = Math.min(one.length(), other.length());
+        for (int i = 0; i < length; i++) {
+            if (one.charAt(i) != other.charAt(i)) {
+                return Integer.compare(one.codePointAt(i), other.codePointAt(i));
+            }
+        }
+        return Integer.compare(one.length(), other.length());
     }
 }

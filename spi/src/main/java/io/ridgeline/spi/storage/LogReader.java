@@ -105,6 +105,37 @@ public interface LogReader {
                 next.getLast().index() == lastIndex);
     }
 
+    /// Reads transactions like [#transactions], but may omit those without a selected event. The
+    /// caller checks each event, since an index is only a hint, and continues after the last
+    /// transaction of the result. Purged events need not be found.
+    ///
+    /// The default omits nothing. A storage with an index returns little more than the transactions
+    /// that match, and ends a long search without a match with any transaction that it has reached.
+    ///
+    /// @param sequence as for [#transactions]; the first transaction need not contain it
+    /// @param lastIndex the last index, inclusive
+    /// @param bytesMax as for [#entries]
+    /// @return empty only if no selected event is left in that direction
+    default List<Entry> select(
+            Selection selection, long sequence, Direction direction, long lastIndex, int bytesMax) {
+        return transactions(sequence, direction, lastIndex, bytesMax);
+    }
+
+    /// Lists the streams whose version 0 is in this log, in the order [StreamKey#BY_NAME]. Trimmed
+    /// streams are included, but not the streams that record trims.
+    ///
+    /// @param prefix the beginning of their ids; empty for all
+    /// @param after the stream after which to begin, which need not exist; one with empty names for
+    ///   the start
+    /// @param lastIndex the last index, inclusive
+    /// @param countMax the number of streams, from 1; the result has fewer only at the end
+    /// @return no list if the storage has no index of the names, which is the default. The server
+    ///   then scans the log, and lists streams by age
+    default Optional<List<StreamKey>> streams(
+            String prefix, StreamKey after, long lastIndex, int countMax) {
+        return Optional.empty();
+    }
+
     /// {@return false if the log has no entry of kind [EntryKind#TRIM]}
     ///
     /// Every read asks this, to avoid [#firstVersions], so it must be cheap. True is always a

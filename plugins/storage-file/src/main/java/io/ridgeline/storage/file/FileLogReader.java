@@ -10,6 +10,7 @@ import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.support.KnownDamage;
 import io.ridgeline.spi.storage.support.SearchPlan;
@@ -325,6 +326,35 @@ final class FileLogReader implements LogReader {
         return found.stream().allMatch(Entry::hasEvents)
                 ? plan.page(found, Entry::index)
                 : LogReader.super.search(search, lastIndex, bytesMax);
+    }
+
+    @Override
+    public List<Entry> select(
+            Selection selection, long sequence, Direction direction, long lastIndex, int bytesMax) {
+        return query(() ->
+                index.searches()
+                        .select(selection, sequence, direction, lastIndex, bytesMax)
+                        .map(candidates -> {
+                            EntryLocations locations = new EntryLocations(bytesMax);
+                            index.findCandidates(candidates, locations);
+                            return read(locations);
+                        })
+                        // A hash that another log shares can lead to an entry without events.
+                        .filter(found -> found.stream().allMatch(Entry::hasEvents))
+                        .orElseGet(() -> transactions(sequence, direction, lastIndex, bytesMax)));
+    }
+
+    @Override
+    public Optional<List<StreamKey>> streams(
+            String prefix, StreamKey after, long lastIndex, int countMax) {
+        return query(() -> {
+            // Any stream may begin in a missing entry.
+            long missing = index.firstMissingAfter(-1);
+            if (missing >= 0 && missing <= lastIndex) {
+                throw damaged(missing, Location.MISSING);
+            }
+            return Optional.of(index.searches().streams(prefix, after, lastIndex, countMax));
+        });
     }
 
     @Override

@@ -197,10 +197,10 @@ final class StorageVerifier {
                             reader::isRepaired,
                             problems);
             for (int number : manifest.runs()) {
-                if (SortedRun.lacksOnlyTerms(disk, folder, number)) {
+                if (SortedRun.isOfEarlierRelease(disk, folder, number)) {
                     notes.add(
                             folder
-                                    + ": the index lacks types and tags; the next start rebuilds it");
+                                    + ": the index is that of an earlier release; the next start rebuilds it");
                     break;
                 }
                 try {

@@ -7,12 +7,15 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Tag;
+import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.tck.SearchResult;
+import io.ridgeline.spi.tck.SelectionResult;
 import io.ridgeline.spi.tck.TestEntries;
 import io.ridgeline.storage.file.disk.ChecksummedFile;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
@@ -30,6 +33,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SearchAndPurgeTest {
     private static final PartitionId P = new PartitionId(0);
@@ -50,6 +54,16 @@ class SearchAndPurgeTest {
                             new NodeId("a"),
                             () -> new UUID(random.nextLong(), random.nextLong()))
                     .bucket(0);
+        }
+
+        void restart() {
+            disk.restart();
+            bucket = open();
+            log = bucket.open(P);
+        }
+
+        long fileBytes(String suffix) {
+            return disk.length(files(suffix).getFirst());
         }
 
         void verifyAndRestart() {
@@ -95,6 +109,29 @@ class SearchAndPurgeTest {
             return disk.paths().stream().filter(path -> path.contains(part)).toList();
         }
 
+        void deleteFiles(String... suffixes) throws IOException {
+            for (String suffix : suffixes) {
+                for (String path : files(suffix)) {
+                    disk.delete(path);
+                }
+            }
+        }
+
+        List<Long> selected() {
+            Selection selection =
+                    new Selection(
+                            List.of(), new Query(List.of(new Query.Item(List.of(), List.of(TAG)))));
+            return SelectionResult.of(
+                            log.reader(), selection, 0, Direction.FORWARD, Long.MAX_VALUE, 1 << 20)
+                    .sequences();
+        }
+
+        List<StreamKey> streams() {
+            return log.reader()
+                    .streams("", new StreamKey("", ""), Long.MAX_VALUE, 10)
+                    .orElseThrow();
+        }
+
         long segmentBytes(int place) {
             return disk.length(files("segment-").get(place));
         }
@@ -118,15 +155,59 @@ class SearchAndPurgeTest {
     void anIndexOfThePreviousReleaseIsRebuiltAndOnlyATrimRaisesTheFormat() throws IOException {
         Node node = new Node().filled();
         assertThat(node.files(".terms")).isNotEmpty();
-        for (String path : node.files(".terms")) {
-            node.disk.delete(path);
-        }
+        node.deleteFiles(".terms", ".filters", ".names");
         node.verifyAndRestart();
         assertThat(node.matches(TAG)).hasSize(120);
         assertThat(node.formatVersion()).isEqualTo(2);
         node.trim(100);
         node.settle();
         assertThat(node.formatVersion()).isEqualTo(4);
+    }
+
+    @Test
+    void anIndexWithoutFiltersAndNamesIsRebuilt() throws IOException {
+        Node node = new Node().filled();
+        node.deleteFiles(".filters", ".names");
+        node.verifyAndRestart();
+        assertThat(node.selected()).hasSize(120);
+        assertThat(node.streams()).containsExactly(STREAM);
+        assertThat(node.formatVersion()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".filters", ".names"})
+    void aDamagedIndexIsReportedAndNeverHidesAnything(String suffix) {
+        long length = new Node().filled().fileBytes(suffix);
+        for (int at = 0; at < length; at += 17) {
+            Node node = new Node().filled();
+            node.disk.flip(node.files(suffix).getFirst(), at, 4);
+            node.disk.restart();
+            assertThat(FileStorage.verify(node.disk).problems()).as("byte %d", at).isNotEmpty();
+            node.restart();
+            try {
+                assertThat(node.selected()).hasSize(120);
+                assertThat(node.streams()).containsExactly(STREAM);
+            } catch (StorageException e) {
+                assertThat(e.kind()).isEqualTo(StorageException.Kind.DAMAGED);
+                node.settle();
+                node.restart();
+                assertThat(node.selected()).hasSize(120);
+                assertThat(node.streams()).containsExactly(STREAM);
+            }
+        }
+    }
+
+    @Test
+    void longNamesAreFlushedEvenWithoutMaintenance() {
+        Node node = new Node();
+        for (int i = 0; i < 10; i++) {
+            String stream = "s".repeat(8_000) + i;
+            TestEntries.append(node.log, P, 1, stream, 1);
+            node.bucket.sync();
+            node.log.confirm(node.log.state().last());
+        }
+        assertThat(node.files(".names")).isNotEmpty();
+        assertThat(node.streams()).hasSize(10);
     }
 
     @Test

@@ -21,9 +21,11 @@ import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.VerificationReport;
 import io.ridgeline.spi.tck.SearchResult;
+import io.ridgeline.spi.tck.SelectionResult;
 import io.ridgeline.spi.tck.TestEntries;
 import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
@@ -292,7 +294,7 @@ final class Workload {
         List<NewEvent> events = new ArrayList<>();
         int count = 1 + random.nextInt(3);
         for (int i = 0; i < count; i++) {
-            String stream = random.nextBoolean() ? key : "s" + random.nextInt(3);
+            String stream = random.nextBoolean() ? key : "s-" + random.nextInt(3);
             UUID id = TestEntries.id(nextId++);
             int bytes = random.nextInt(payloadMax);
             events.add(
@@ -592,6 +594,7 @@ final class Workload {
         assertThat(checksums(log.reader().transactions(sequence, Direction.BACKWARD, last, 1)))
                 .containsExactly(picked.originalChecksum());
         checkFind(log, picked);
+        checkSearchesOverAllKeys(log, picked);
         if (hasTrims) {
             checkSearchesAndPurges(log, picked);
         }
@@ -627,6 +630,32 @@ final class Workload {
     /// {@return values by which to compare entries, whether they are purged or not}
     private static List<Integer> checksums(List<Entry> entries) {
         return entries.stream().map(Entry::originalChecksum).toList();
+    }
+
+    /// Uses no random numbers, so that each seed keeps its operations.
+    private static void checkSearchesOverAllKeys(PartitionLog log, Entry picked) {
+        long last = log.state().last().index();
+        List<Entry> stored = log.reader().entries(1, last, Integer.MAX_VALUE);
+        Events event = picked.transaction().firstEvent();
+        Selection selection =
+                new Selection(
+                        picked.index() % 3 == 0 ? List.of("s-") : List.of(),
+                        new Query(List.of(new Query.Item(List.of(event.type()), event.tags()))));
+        Direction direction = picked.index() % 2 == 0 ? Direction.FORWARD : Direction.BACKWARD;
+        assertThat(
+                        SelectionResult.of(
+                                        log.reader(),
+                                        selection,
+                                        event.sequence(),
+                                        direction,
+                                        last,
+                                        8_000)
+                                .sequences())
+                .isEqualTo(SelectionResult.scan(stored, selection, event.sequence(), direction));
+        String prefix = picked.index() % 3 == 0 ? "s-" : "";
+        StreamKey after = new StreamKey("", "");
+        assertThat(log.reader().streams(prefix, after, last, 10))
+                .contains(SelectionResult.streams(stored, prefix, after, 10));
     }
 
     private void checkSearchesAndPurges(PartitionLog log, Entry picked) {

@@ -7,6 +7,7 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +97,18 @@ public final class GuardedLogReader implements LogReader {
     @Override
     public Search.Page search(Search search, long lastIndex, int bytesMax) {
         return query(() -> reader.search(search, lastIndex, bytesMax));
+    }
+
+    @Override
+    public List<Entry> select(
+            Selection selection, long sequence, Direction direction, long lastIndex, int bytesMax) {
+        return query(() -> reader.select(selection, sequence, direction, lastIndex, bytesMax));
+    }
+
+    @Override
+    public Optional<List<StreamKey>> streams(
+            String prefix, StreamKey after, long lastIndex, int countMax) {
+        return query(() -> reader.streams(prefix, after, lastIndex, countMax));
     }
 
     @Override

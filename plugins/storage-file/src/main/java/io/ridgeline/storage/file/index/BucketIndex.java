@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// A single lock guards everything that is in memory. It is held briefly, and not while files are
 /// written.
 public final class BucketIndex implements AutoCloseable {
+    /// The size of the names of new streams that counts as much as a term in memory.
+    private static final int NAME_BYTES_PER_TERM = 64;
+
     private final Object lock = new Object();
     private final Hashes hashes;
     private final int cacheBytes;
@@ -94,10 +97,12 @@ public final class BucketIndex implements AutoCloseable {
         }
     }
 
-    /// {@return the number of terms that are in memory and have not begun to move to a run}
+    /// {@return the number of terms that are in memory and have not begun to move to a run} Long
+    /// names of new streams count as terms, so that their memory has the same limit.
     int bufferedTerms() {
         synchronized (lock) {
-            return memTables.getLast().termCount();
+            MemTable table = memTables.getLast();
+            return (int) Math.max(table.termCount(), table.nameBytes() / NAME_BYTES_PER_TERM);
         }
     }
 

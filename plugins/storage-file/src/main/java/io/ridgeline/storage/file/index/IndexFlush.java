@@ -4,13 +4,18 @@ import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.storage.file.disk.Disk;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Confirmed entries on their way from memory to a new sorted run.
 final class IndexFlush {
+    /// The average number of filter keys that are sorted at a time, which limits the memory.
+    private static final int SORTED_KEYS = 1 << 16;
+
     private final Map<Integer, LogTail> tails = new HashMap<>();
     private List<MemTable> tables = List.of();
     private long lastLocation;
@@ -60,8 +65,14 @@ final class IndexFlush {
             out.finish();
         }
         for (PostingKind kind : PostingKind.values()) {
-            write(disk, SortedRun.path(folder, number, kind), kind, sorter);
+            String path = SortedRun.path(folder, number, kind);
+            if (kind == PostingKind.FILTERS) {
+                writeFilters(disk, path, sorter);
+            } else {
+                write(disk, path, kind, sorter);
+            }
         }
+        writeNames(disk, SortedRun.namesPath(folder, number));
         disk.syncFolder(folder);
     }
 
@@ -109,6 +120,61 @@ final class IndexFlush {
                 tables.forEach(table -> idRange.addAll(table.idRange()));
             }
             out.finish(idRange);
+        }
+    }
+
+    /// Sorts the keys in slices, by their upper bits.
+    private void writeFilters(Disk disk, String path, PostingSorter sorter) throws IOException {
+        long[] rows = {0};
+        forEachFilterKey((_, _) -> rows[0]++);
+        long slices = rows[0] / SORTED_KEYS + 1;
+        try (PostingTable.Writer out =
+                new PostingTable.Writer(disk, path, PostingKind.FILTERS, rows[0])) {
+            for (long slice = 0; slice < slices; slice++) {
+                long wanted = slice;
+                sorter.clear();
+                forEachFilterKey((key, index) -> {
+                    if (((key >>> 32) * slices) >>> 32 == wanted) {
+                        sorter.add(key, index, index);
+                    }
+                });
+                sorter.sort();
+                for (int i = 0; i < sorter.count(); i++) {
+                    out.add(sorter.key(i), sorter.second(i), sorter.third(i));
+                }
+            }
+            out.finish(new IdRange());
+        }
+    }
+
+    private void forEachFilterKey(LongMultimap.Visitor visitor) {
+        for (LogTail tail : tails.values()) {
+            for (long index = tail.firstIndex(); index < tail.indexEnd(); index++) {
+                long @Nullable [] keys = tail.filterKeys(index);
+                for (int i = 0; keys != null && i < keys.length; i++) {
+                    visitor.visit(keys[i], index);
+                }
+            }
+        }
+    }
+
+    private void writeNames(Disk disk, String path) throws IOException {
+        try (NameTable.Writer out = new NameTable.Writer(disk, path)) {
+            for (var log : new TreeMap<>(tails).entrySet()) {
+                List<NameRow> rows = new ArrayList<>();
+                long index = log.getValue().firstIndex();
+                for (byte @Nullable [] packed : log.getValue().newStreams()) {
+                    if (packed != null) {
+                        NewStreams.forEach(packed, log.getKey(), index, rows::add);
+                    }
+                    index++;
+                }
+                Collections.sort(rows);
+                for (NameRow row : rows) {
+                    out.add(row);
+                }
+            }
+            out.finish();
         }
     }
 }

@@ -21,6 +21,12 @@ final class LogTail {
     private byte[] kinds = new byte[CAPACITY_MIN];
     private @Nullable Entry[] entries = new @Nullable Entry[CAPACITY_MIN];
 
+    /// The [FilterKeys] of each entry; null if it has no events, or is missing.
+    private long[] @Nullable [] filterKeys = new long[CAPACITY_MIN][];
+
+    /// The [NewStreams] of each entry; null if it has none.
+    private byte[] @Nullable [] newStreams = new byte[CAPACITY_MIN][];
+
     /// @param firstIndex the index of the first entry that will be added
     LogTail(long firstIndex) {
         this.firstIndex = firstIndex;
@@ -73,6 +79,33 @@ final class LogTail {
         epochs[row] = epoch;
         kinds[row] = (byte) kind;
         entries[row] = entry;
+        filterKeys[row] = null;
+        newStreams[row] = null;
+    }
+
+    /// Sets the keys by which searches find an entry, after its row was added or replaced.
+    void setSearchKeys(long index, long[] filters, byte @Nullable [] names) {
+        filterKeys[row(index)] = filters;
+        newStreams[row(index)] = names;
+    }
+
+    long @Nullable [] filterKeys(long index) {
+        return filterKeys[row(index)];
+    }
+
+    /// {@return whether an entry has a key of kind [PostingKind#FILTERS]} A missing entry has all,
+    /// so that no search passes it.
+    boolean mayHaveFilterKey(long index, long key) {
+        int row = (int) (index - firstIndex);
+        long @Nullable [] keys = filterKeys[row];
+        return keys == null
+                ? locations[row] == Location.MISSING
+                : Arrays.binarySearch(keys, key) >= 0;
+    }
+
+    /// {@return the [NewStreams] of all rows, as a copy}
+    byte[] @Nullable [] newStreams() {
+        return Arrays.copyOf(newStreams, count);
     }
 
     /// Replaces a row.
@@ -169,6 +202,8 @@ final class LogTail {
         epochs = Arrays.copyOf(epochs, capacity);
         kinds = Arrays.copyOf(kinds, capacity);
         entries = Arrays.copyOf(entries, capacity);
+        filterKeys = Arrays.copyOf(filterKeys, capacity);
+        newStreams = Arrays.copyOf(newStreams, capacity);
     }
 
     /// Removes the rows after an index.
@@ -176,6 +211,8 @@ final class LogTail {
         int kept = (int) Math.max(0, lastIndex + 1 - firstIndex);
         if (kept < count) {
             Arrays.fill(entries, kept, count, null);
+            Arrays.fill(filterKeys, kept, count, null);
+            Arrays.fill(newStreams, kept, count, null);
             count = kept;
         }
     }
@@ -194,6 +231,8 @@ final class LogTail {
         epochs = rest.epochs;
         kinds = rest.kinds;
         entries = rest.entries;
+        filterKeys = rest.filterKeys;
+        newStreams = rest.newStreams;
         firstIndex = index;
         count = kept;
     }
@@ -216,6 +255,8 @@ final class LogTail {
         System.arraycopy(epochs, from, other.epochs, 0, rows);
         System.arraycopy(kinds, from, other.kinds, 0, rows);
         System.arraycopy(entries, from, other.entries, 0, rows);
+        System.arraycopy(filterKeys, from, other.filterKeys, 0, rows);
+        System.arraycopy(newStreams, from, other.newStreams, 0, rows);
         other.count = rows;
     }
 

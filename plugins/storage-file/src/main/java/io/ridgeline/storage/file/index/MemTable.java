@@ -16,6 +16,9 @@ final class MemTable {
     private final List<PackedTerms> packed = new ArrayList<>();
     private int packedCount;
 
+    /// The size of the [NewStreams] of the entries, which their logs keep.
+    private long nameBytes;
+
     MemTable() {
         for (PostingKind kind : PostingKind.values()) {
             if (kind.hasVersions) {
@@ -29,6 +32,7 @@ final class MemTable {
         ids.clear();
         packed.clear();
         packedCount = 0;
+        nameBytes = 0;
         idRange.clear();
         versioned.values().forEach(MemPostings::clear);
     }
@@ -39,6 +43,14 @@ final class MemTable {
 
     int termCount() {
         return postings(PostingKind.TERMS).count() + packedCount;
+    }
+
+    long nameBytes() {
+        return nameBytes;
+    }
+
+    void addNameBytes(int bytes) {
+        nameBytes += bytes;
     }
 
     /// Adds the terms of an entry.
@@ -129,6 +141,7 @@ final class MemTable {
     /// Adds some of the entries of another table.
     void addAll(MemTable other, LongPredicate isWanted) {
         idRange.addAll(other.idRange);
+        nameBytes += other.nameBytes;
         other.packed(isWanted).forEach(this::addPacked);
         for (PostingKind kind : PostingKind.values()) {
             other.forEach(

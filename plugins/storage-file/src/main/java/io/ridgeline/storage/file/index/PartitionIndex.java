@@ -35,6 +35,7 @@ public final class PartitionIndex {
     private final BucketIndex bucket;
     private final Object lock;
     private final Hashes hashes;
+    private final FilterKeys filterKeys = new FilterKeys();
     private int logId;
     private long salt;
 
@@ -84,6 +85,7 @@ public final class PartitionIndex {
                     entry.kind().code(),
                     entry);
             addEvents(entry, bucket.memTable());
+            addSearchKeys(entry);
             nextSequence += eventCount;
             bucket.cache(this, entry);
         }
@@ -117,6 +119,14 @@ public final class PartitionIndex {
             StreamKey stream = transaction.streams().get(i);
             long lastVersion = transaction.firstVersion(i) + transaction.eventCount(i) - 1;
             versions.put(logId, stream, lastVersion);
+        }
+    }
+
+    private void addSearchKeys(Entry entry) {
+        if (entry.hasEvents()) {
+            byte @Nullable [] names = NewStreams.pack(entry.transaction());
+            tail.setSearchKeys(entry.index(), filterKeys.of(entry.transaction(), salt), names);
+            bucket.memTable().addNameBytes(names == null ? 0 : names.length);
         }
     }
 
@@ -217,6 +227,7 @@ public final class PartitionIndex {
                     entry.epoch(),
                     entry.kind().code(),
                     entry);
+            addSearchKeys(entry);
             if (tail.correctSequencesAfter(index)) {
                 nextSequence = tail.nextSequenceAfter(tail.indexEnd() - 1);
             }
@@ -424,7 +435,7 @@ public final class PartitionIndex {
     }
 
     /// {@return the last index whose first sequence is not above a sequence; 0 if there is none}
-    private long indexOfSequence(long sequence) {
+    long indexOfSequence(long sequence) {
         synchronized (lock) {
             long index = tail.indexOfSequence(sequence);
             if (index >= 0) {
@@ -602,6 +613,11 @@ public final class PartitionIndex {
             }
         }
         return new SearchPlan(search.query(), postings, max);
+    }
+
+    /// {@return the searches over all partition keys, for use until the log is formatted}
+    public LogSearches searches() {
+        return new LogSearches(this, bucket, lock, tail, salt);
     }
 
     /// Finds the entries at some indexes, until they have enough events for a page of a search.

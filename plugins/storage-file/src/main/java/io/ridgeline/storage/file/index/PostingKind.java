@@ -1,10 +1,13 @@
 package io.ridgeline.storage.file.index;
 
+import io.ridgeline.spi.storage.support.FilterTerm;
+
 /// An index that maps keys, hashed by [Hashes], to entries. In memory it is part of a [MemTable];
 /// in a sorted run it has its own file, a [PostingTable].
 ///
 /// To add an index, add a constant, visit its keys in [PartitionIndex#forEachKey], and add a query
 /// like [PartitionIndex#findStream]. All other code loops over the constants.
+
 enum PostingKind {
     /// The entries with an event id.
     IDS("ids", false),
@@ -14,7 +17,11 @@ enum PostingKind {
 
     /// The entries with a [Term] under a partition key, and the trims and locks of a log. The
     /// version is the log index.
-    TERMS("terms", true);
+    TERMS("terms", true),
+
+    /// The entries with a [FilterTerm], under any partition key. The version is the log index. In
+    /// memory, these keys are in the [LogTail], where they cost an append no lookup.
+    FILTERS("filters", true);
 
     /// The end of the names of its files.
     final String fileSuffix;

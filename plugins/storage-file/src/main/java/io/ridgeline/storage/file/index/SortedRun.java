@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// An immutable index of confirmed entries: a file with their locations, and one for each
-/// [PostingKind].
+/// An immutable index of confirmed entries: a file with their locations, one with the names of
+/// their new streams, and one for each [PostingKind].
 ///
 /// Runs are counted references. Any thread may read a run that it holds; the files are closed, and
 /// deleted if the run is obsolete, when the last holder releases it.
@@ -22,6 +22,7 @@ public final class SortedRun {
     private final String folder;
     private final Disk disk;
     final EntryTable entries;
+    final NameTable names;
     private final Map<PostingKind, PostingTable> postings;
     private final AtomicInteger holders = new AtomicInteger(1);
     private volatile boolean isObsolete;
@@ -31,16 +32,22 @@ public final class SortedRun {
             String folder,
             int number,
             EntryTable entries,
+            NameTable names,
             Map<PostingKind, PostingTable> postings) {
         this.disk = disk;
         this.folder = folder;
         this.number = number;
         this.entries = entries;
+        this.names = names;
         this.postings = postings;
     }
 
     static String entriesPath(String folder, int number) {
         return path(folder, number, "entries");
+    }
+
+    static String namesPath(String folder, int number) {
+        return path(folder, number, "names");
     }
 
     static String path(String folder, int number, PostingKind kind) {
@@ -55,17 +62,21 @@ public final class SortedRun {
     public static List<String> paths(String folder, int number) {
         List<String> paths = new ArrayList<>();
         paths.add(entriesPath(folder, number));
+        paths.add(namesPath(folder, number));
         for (PostingKind kind : PostingKind.values()) {
             paths.add(path(folder, number, kind));
         }
         return paths;
     }
 
-    /// {@return whether only the file of terms is missing, as after a release without queries}
-    public static boolean lacksOnlyTerms(Disk disk, String folder, int number) {
+    /// {@return whether exactly those files are missing that an earlier release does not write}
+    public static boolean isOfEarlierRelease(Disk disk, String folder, int number) {
         List<String> missing =
                 paths(folder, number).stream().filter(path -> !disk.exists(path)).toList();
-        return missing.equals(List.of(path(folder, number, PostingKind.TERMS)));
+        String names = namesPath(folder, number);
+        String filters = path(folder, number, PostingKind.FILTERS);
+        return missing.equals(List.of(names, filters))
+                || missing.equals(List.of(names, path(folder, number, PostingKind.TERMS), filters));
     }
 
     /// Opens a run. The caller holds it.
@@ -79,12 +90,13 @@ public final class SortedRun {
             for (PostingKind kind : PostingKind.values()) {
                 postings.put(kind, new PostingTable(disk, path(folder, number, kind), kind));
             }
+            NameTable names = new NameTable(disk, namesPath(folder, number));
+            return new SortedRun(disk, folder, number, entries, names, postings);
         } catch (IOException | RuntimeException e) {
             entries.close();
             postings.values().forEach(PostingTable::close);
             throw e;
         }
-        return new SortedRun(disk, folder, number, entries, postings);
     }
 
     PostingTable postings(PostingKind kind) {
@@ -108,6 +120,7 @@ public final class SortedRun {
     /// {@return the total size of its files}
     public long fileBytes() {
         return entries.fileBytes()
+                + names.fileBytes()
                 + postings.values().stream().mapToLong(PostingTable::fileBytes).sum();
     }
 
@@ -124,6 +137,7 @@ public final class SortedRun {
     public void release() {
         if (holders.decrementAndGet() == 0) {
             entries.close();
+            names.close();
             postings.values().forEach(PostingTable::close);
             if (isObsolete) {
                 delete();

@@ -18,9 +18,11 @@ final class SortedRunMerger implements AutoCloseable {
     private final String folder;
     private final int number;
     private final EntryTable.Writer entries;
+    private final NameMerger names;
     private final List<PostingMerger> postings = new ArrayList<>();
 
-    /// The number of files of the new run that are complete. The entries come first.
+    /// The number of files of the new run that are complete. The entries come first, and the names
+    /// last.
     private int finishedFiles;
 
     // Progress in the entries: by log, by run, by index.
@@ -45,6 +47,11 @@ final class SortedRunMerger implements AutoCloseable {
         all.removeIf(logId -> !isLogInUse.test(logId));
         this.logIds = new ArrayList<>(all);
         this.entries = new EntryTable.Writer(disk, SortedRun.entriesPath(folder, number));
+        this.names =
+                new NameMerger(
+                        this.runs,
+                        isLogInUse,
+                        new NameTable.Writer(disk, SortedRun.namesPath(folder, number)));
         for (PostingKind kind : PostingKind.values()) {
             postings.add(new PostingMerger(kind));
         }
@@ -73,13 +80,13 @@ final class SortedRunMerger implements AutoCloseable {
             PostingMerger current = postings.get(finishedFiles - 1);
             if (!current.merge()) {
                 current.finish();
-                if (finishedFiles == postings.size()) {
-                    disk.syncFolder(folder);
-                }
                 finishedFiles++;
             }
+        } else if (!names.step(STEP_ROWS)) {
+            disk.syncFolder(folder);
+            return false;
         }
-        return finishedFiles <= postings.size();
+        return true;
     }
 
     private boolean mergeEntries() throws IOException {
@@ -119,6 +126,7 @@ final class SortedRunMerger implements AutoCloseable {
     @Override
     public void close() {
         entries.close();
+        names.close();
         postings.forEach(merger -> merger.out.close());
     }
 

@@ -6,6 +6,7 @@ import io.ridgeline.spi.storage.EntryKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// they differ, each event and stream is looked up.
 public final class SortedRunVerifier {
     private final Hashes hashes;
+    private final FilterKeys filterKeys = new FilterKeys();
     private final EntrySource source;
     private final IntPredicate isDropped;
     private final LongPredicate isRepaired;
@@ -73,6 +75,7 @@ public final class SortedRunVerifier {
             for (PostingKind kind : PostingKind.values()) {
                 addRows(run, kind, found);
             }
+            addNames(run, found);
             if (found.sum != expected.sum) {
                 for (EntryTable.Range range : ranges) {
                     lookUpEntries(run, range);
@@ -169,10 +172,57 @@ public final class SortedRunVerifier {
             for (long term : PartitionIndex.terms(entry, hashes, salt)) {
                 visitor.visit(PostingKind.TERMS, term, entry.index());
             }
+            for (long key : filterKeys.of(entry.transaction(), salt)) {
+                visitor.visit(PostingKind.FILTERS, key, entry.index());
+            }
+        }
+    }
+
+    private void forEachName(Entry entry, int logId, Consumer<NameRow> visitor) {
+        if (entry.hasEvents() && !isRepaired.test(EntryRef.of(logId, entry.index()))) {
+            byte @Nullable [] packed = NewStreams.pack(entry.transaction());
+            if (packed != null) {
+                NewStreams.forEach(packed, logId, entry.index(), visitor);
+            }
+        }
+    }
+
+    private void addNames(SortedRun run, Checksum found) {
+        run.names.checkRest();
+        NameTable.Cursor cursor = run.names.allRows();
+        @Nullable NameRow last = null;
+        long rows = 0;
+        while (cursor.next()) {
+            if (last != null && last.compareTo(cursor.row()) > 0) {
+                problems.add("run %d: the names are not sorted".formatted(run.number()));
+                return;
+            }
+            last = cursor.row();
+            found.sum += last.checksum();
+            rows++;
+        }
+        if (rows != run.names.rowCount()) {
+            problems.add(
+                    "run %d has %d names instead of %d"
+                            .formatted(run.number(), rows, run.names.rowCount()));
+        }
+    }
+
+    private void lookUp(SortedRun run, NameRow wanted) {
+        NameTable.Cursor cursor = run.names.cursorNear(wanted);
+        int order = -1;
+        while (order < 0 && cursor.next()) {
+            order = cursor.row().compareTo(wanted);
+        }
+        if (order != 0) {
+            problems.add(
+                    "run %d: entry %d of log %d is missing from the file 'names'"
+                            .formatted(run.number(), wanted.index, wanted.logId));
         }
     }
 
     private void addPostings(Entry entry, int logId, Checksum expected) {
+        forEachName(entry, logId, name -> expected.sum += name.checksum());
         long index = entry.index();
         forEachKey(
                 entry,
@@ -232,6 +282,7 @@ public final class SortedRunVerifier {
     }
 
     private void lookUp(SortedRun run, int logId, Entry entry) {
+        forEachName(entry, logId, name -> lookUp(run, name));
         forEachKey(
                 entry,
                 logId,
