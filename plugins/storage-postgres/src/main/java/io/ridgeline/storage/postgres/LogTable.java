@@ -128,16 +128,29 @@ final class LogTable {
     static List<Row> withSequences(
             Connection connection, PartitionId partition, long[] sequences, int bytesMax)
             throws SQLException {
+        return withSequences(connection, partition, sequences, Direction.FORWARD, bytesMax);
+    }
+
+    /// {@return the first entries in a direction with some events, until they have a size}
+    static List<Row> withSequences(
+            Connection connection,
+            PartitionId partition,
+            long[] sequences,
+            Direction direction,
+            int bytesMax)
+            throws SQLException {
+        String order = direction == Direction.FORWARD ? "ASC" : "DESC";
         try (PreparedStatement statement =
                 connection.prepareStatement(
                         """
                         SELECT index, epoch, kind, checksum, encoded, next_sequence FROM (
-                          SELECT e.*, sum(length(encoded)) OVER (ORDER BY e.index) - length(encoded) AS before
+                          SELECT e.*, sum(length(encoded)) OVER (ORDER BY e.index %1$s) - length(encoded) AS before
                           FROM (SELECT DISTINCT (SELECT index FROM event WHERE partition = ? AND sequence = s)
                                 FROM unnest(?::bigint[]) AS s) AS wanted,
                             LATERAL (SELECT * FROM entry WHERE partition = ? AND index = wanted.index LIMIT 1) AS e
-                        ) AS sized WHERE before < ? ORDER BY index
-                        """)) {
+                        ) AS sized WHERE before < ? ORDER BY index %1$s
+                        """
+                                .formatted(order))) {
             statement.setInt(1, partition.value());
             statement.setObject(2, sequences);
             statement.setInt(3, partition.value());
@@ -202,6 +215,17 @@ final class LogTable {
                 connection,
                 -1,
                 "SELECT epoch FROM entry WHERE partition = ? AND index = ?",
+                partition.value(),
+                index);
+    }
+
+    /// {@return the sequence after the events up to an index; 0 if there is no such entry}
+    static long nextSequence(Connection connection, PartitionId partition, long index)
+            throws SQLException {
+        return number(
+                connection,
+                0,
+                "SELECT next_sequence FROM entry WHERE partition = ? AND index = ?",
                 partition.value(),
                 index);
     }

@@ -11,10 +11,12 @@ import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StorageException.Kind;
 import io.ridgeline.spi.storage.support.KnownDamage;
 import io.ridgeline.spi.storage.support.SearchPlan;
+import io.ridgeline.spi.storage.support.SelectionPlan;
 import io.ridgeline.storage.postgres.LogTable.Row;
 import io.ridgeline.storage.postgres.LogTable.StreamPlace;
 import io.ridgeline.storage.postgres.RecentEntries.Found;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a log: the newest entries from memory, and older ones from the database.
@@ -300,24 +303,27 @@ final class PostgresLogReader implements LogReader {
         return readCandidates(answer.plan(), answer.stored(), lastIndex, bytesMax);
     }
 
-    private Search.Page readCandidates(
-            SearchPlan plan, SearchWindow.Stored stored, long lastIndex, int bytesMax) {
-        long[] sequences = plan.candidates();
+    /// {@return the first entries with some events; at least one if there are any events}
+    private List<Row> rowsWith(long[] sequences, Direction direction, int bytesMax) {
+        if (sequences.length == 0) {
+            return List.of();
+        }
+        int bytes = Math.min(bytesMax, CANDIDATE_BYTES_MAX);
         List<Row> rows =
-                sequences.length == 0
-                        ? List.of()
-                        : database.run(connection ->
-                                LogTable.withSequences(
-                                        connection,
-                                        partition,
-                                        sequences,
-                                        Math.min(bytesMax, CANDIDATE_BYTES_MAX)));
-        if (sequences.length > 0 && rows.isEmpty()) {
+                database.run(connection ->
+                        LogTable.withSequences(connection, partition, sequences, direction, bytes));
+        if (rows.isEmpty()) {
             throw new StorageException(
                     Kind.FAILED,
                     "the database has lost event %d of partition %s; restart this node"
                             .formatted(sequences[0], partition));
         }
+        return rows;
+    }
+
+    private Search.Page readCandidates(
+            SearchPlan plan, SearchWindow.Stored stored, long lastIndex, int bytesMax) {
+        List<Row> rows = rowsWith(plan.candidates(), Direction.FORWARD, bytesMax);
         Page read = new Page(bytesMax);
         rows.stream().filter(row -> row.index() <= lastIndex).forEach(read::add);
         Search.Page page = plan.page(read.entries, entry -> entry.transaction().lastSequence());
@@ -331,6 +337,67 @@ final class PostgresLogReader implements LogReader {
         // The next page comes from memory.
         return new Search.Page(
                 page.candidates(), stored.sequenceEnd() - 1, Math.max(1, page.examined()), false);
+    }
+
+    /// Searches the table of terms, and returns the few entries after it unfiltered.
+    @Override
+    public List<Entry> select(
+            Selection selection, long sequence, Direction direction, long lastIndex, int bytesMax) {
+        SearchWindow.Stored stored = window.stored();
+        boolean isForward = direction == Direction.FORWARD;
+        boolean hasNewer = lastIndex > stored.lastIndex();
+        TermTable terms = new TermTable(partition, direction, stored.sequenceEnd());
+        SelectionPlan plan =
+                new SelectionPlan(
+                        selection,
+                        direction,
+                        (term, from, count) ->
+                                database.run(connection ->
+                                        terms.postings(connection, term, from, count)));
+        if (!plan.usesIndex() || (hasNewer && sequence >= stored.sequenceEnd())) {
+            return transactions(sequence, direction, lastIndex, bytesMax);
+        }
+        long from =
+                isForward
+                        ? Math.max(sequence, 0)
+                        : Math.min(sequence, lastSequence(stored, lastIndex));
+        long[] sequences = plan.candidates(Math.max(from, -1), bytesMax / ENTRY_BYTES + 1);
+        if (sequences.length == 0 && isForward && hasNewer) {
+            return transactions(stored.sequenceEnd(), direction, lastIndex, bytesMax);
+        }
+        Page page = new Page(bytesMax);
+        rowsWith(sequences, direction, bytesMax).stream()
+                .filter(row -> row.index() <= lastIndex)
+                .forEach(page::add);
+        return page.entries;
+    }
+
+    /// {@return the last sequence up to an index that is in the table `event`; −1 if there is none}
+    private long lastSequence(SearchWindow.Stored stored, long lastIndex) {
+        return lastIndex >= stored.lastIndex()
+                ? stored.sequenceEnd() - 1
+                : database.run(connection ->
+                        LogTable.nextSequence(connection, partition, lastIndex))
+                        - 1;
+    }
+
+    @Override
+    public Optional<List<StreamKey>> streams(
+            String prefix, StreamKey after, long lastIndex, int countMax) {
+        RecentEntries.NewStreams newest = recent.newStreams(prefix, lastIndex);
+        long last = Math.min(lastIndex, newest.firstIndex() - 1);
+        Optional<List<StreamKey>> older =
+                last < 1
+                        ? Optional.of(List.of())
+                        : database.run(connection ->
+                                StreamNameTable.list(
+                                        connection, partition, prefix, after, last, countMax));
+        return older.map(found ->
+                Stream.concat(found.stream(), newest.streams().stream())
+                        .filter(stream -> StreamKey.BY_NAME.compare(stream, after) > 0)
+                        .sorted(StreamKey.BY_NAME)
+                        .limit(countMax)
+                        .toList());
     }
 
     @Override

@@ -23,12 +23,18 @@ final class QuerySchema {
     static final List<String> SCRIPTS =
             List.of(
                     "db/ridgeline-query/V1__index_types_and_tags.sql",
-                    "db/ridgeline-query/V2__read_all_json.sql");
+                    "db/ridgeline-query/V2__read_all_json.sql",
+                    "db/ridgeline-query/V3__index_filters_and_names.sql");
 
     private QuerySchema() {}
 
     static boolean exists(Connection connection) throws SQLException {
         return LogTable.number(connection, 0, "SELECT count(to_regclass('event_tag'))") > 0;
+    }
+
+    /// {@return whether the tables for filters and for the names of streams exist}
+    static boolean indexesFilters(Connection connection) throws SQLException {
+        return LogTable.number(connection, 0, "SELECT count(to_regclass('event_term'))") > 0;
     }
 
     private static long version(Connection connection) throws SQLException {
@@ -38,7 +44,7 @@ final class QuerySchema {
                         connection, 0, "SELECT max(version::int) FROM query_version WHERE success");
     }
 
-    /// Runs the scripts that the database lacks. The first one reads all events.
+    /// Runs the scripts that the database lacks. The first and the third read all events.
     ///
     /// @throws StorageException of kind `FAILED` if that is not possible
     static void migrate(Database database, ConnectionPool pool, String schema) {
@@ -57,10 +63,11 @@ final class QuerySchema {
             throws SQLException {
         // 7dbcdf86 has run the first script without recording it.
         boolean exists = exists(connection);
-        if (!exists && LogTable.number(connection, 0, "SELECT 1 FROM replica LIMIT 1") > 0) {
+        if (!indexesFilters(connection)
+                && LogTable.number(connection, 0, "SELECT 1 FROM replica LIMIT 1") > 0) {
             LOG.log(
                     System.Logger.Level.INFO,
-                    "indexing the types and tags of all events; the node starts when this is done");
+                    "indexing the streams, types and tags of all events; the node starts when this is done");
         }
         try {
             return Schema.configure(schema, pool.dataSource(), SCRIPTS)

@@ -260,6 +260,26 @@ final class RecentEntries {
         return new Found(found, firstIndex);
     }
 
+    /// The streams that begin in memory.
+    ///
+    /// @param firstIndex the index from which on all entries are in memory
+    record NewStreams(List<StreamKey> streams, long firstIndex) {}
+
+    /// Selects the streams with a prefix whose version 0 is in memory, in any order.
+    synchronized NewStreams newStreams(String prefix, long lastIndex) {
+        List<StreamKey> found = new ArrayList<>();
+        streams.forEach((stream, known) -> {
+            Entry first = known.getFirst();
+            if (stream.stream().startsWith(prefix)
+                    && first.index() <= lastIndex
+                    && first.kind() != EntryKind.TRIM
+                    && firstVersion(first, stream) == 0) {
+                found.add(stream);
+            }
+        });
+        return new NewStreams(found, firstIndex);
+    }
+
     /// Finds an event.
     ///
     /// @param partitionKey null for any key

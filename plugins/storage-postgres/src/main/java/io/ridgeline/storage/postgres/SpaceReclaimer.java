@@ -96,7 +96,7 @@ final class SpaceReclaimer {
 
     private static boolean vacuum(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            return statement.execute("VACUUM event, event_tag, entry");
+            return statement.execute("VACUUM event, event_tag, event_term, stream_name, entry");
         }
     }
 }

@@ -76,6 +76,9 @@ final class StorageVerifier {
         } else {
             notes.add("types and tags are not indexed; the next start indexes them");
         }
+        if (QuerySchema.indexesFilters(connection)) {
+            verifyFilters();
+        }
         return new VerificationReport(buckets, partitions, entries, events, bytes, notes, problems);
     }
 
@@ -92,6 +95,35 @@ final class StorageVerifier {
                         .run(connection);
         if (missing > 0) {
             add("the table event_tag lacks " + missing + " tags");
+        }
+    }
+
+    private void verifyFilters() throws SQLException {
+        long terms =
+                Database.longRunning(_ ->
+                                count(
+                                        """
+                                        SELECT count(*) FROM event v, filter_terms(stream, type, tags) AS wanted
+                                        WHERE NOT EXISTS (SELECT FROM event_term
+                                          WHERE partition = v.partition AND term = wanted AND block = v.sequence >> 6
+                                            AND bits & (1::bigint << (v.sequence & 63)::int) <> 0 OFFSET 0)
+                                        """))
+                        .run(connection);
+        if (terms > 0) {
+            add("the table event_term lacks " + terms + " types, categories or tags");
+        }
+        long names =
+                Database.longRunning(_ ->
+                                count(
+                                        """
+                                        SELECT count(*) FROM event v
+                                        WHERE version = 0 AND type <> '$trim' AND NOT EXISTS (SELECT FROM stream_name
+                                          WHERE partition = v.partition AND stream = v.stream COLLATE "C"
+                                            AND partition_key = v.partition_key COLLATE "C")
+                                        """))
+                        .run(connection);
+        if (names > 0) {
+            add("the table stream_name lacks " + names + " streams");
         }
     }
 

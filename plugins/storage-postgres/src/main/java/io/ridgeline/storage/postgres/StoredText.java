@@ -118,6 +118,12 @@ final class StoredText {
         return form.append(BEFORE_HASH).append(hash(text)).toString();
     }
 
+    /// {@return the beginning that the forms of all names with a short prefix share}
+    String prefix(String prefix) {
+        String form = text(prefix);
+        return form.equals(prefix) ? form : form.substring(0, form.lastIndexOf(BEFORE_HASH));
+    }
+
     private static String hash(String text) {
         try {
             return HexFormat.of()

@@ -30,6 +30,11 @@ class PostgresStorageContractTest extends DurableStorageContract {
     }
 
     @Override
+    protected boolean hasFilterIndex() {
+        return true;
+    }
+
+    @Override
     protected boolean hasQueryIndex() {
         return true;
     }

@@ -8,11 +8,14 @@ import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Tag;
+import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.tck.SearchResult;
+import io.ridgeline.spi.tck.SelectionResult;
 import io.ridgeline.spi.tck.TestEntries;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -80,6 +83,17 @@ class QuerySchemaTest {
                 .sequences();
     }
 
+    private List<Long> selected() {
+        Selection selection = new Selection(List.of(), SEARCH.query());
+        long last = log.state().last().index();
+        return SelectionResult.of(log.reader(), selection, 0, Direction.FORWARD, last, 1 << 20)
+                .sequences();
+    }
+
+    private List<StreamKey> streams() {
+        return log.reader().streams("", new StreamKey("", ""), Long.MAX_VALUE, 10).orElseThrow();
+    }
+
     private long number(String sql) throws SQLException {
         return Long.parseLong(TestDatabase.query(settings, sql));
     }
@@ -95,6 +109,8 @@ class QuerySchemaTest {
         TestDatabase.execute(
                 settings,
                 """
+                DROP FUNCTION add_terms, delete_terms, filter_terms, is_substitute CASCADE;
+                DROP TABLE event_term, stream_name;
                 DROP FUNCTION add_tags, delete_tags, tag_terms, refuse_old_release CASCADE;
                 DROP TABLE event_tag, trimmed_stream, query_version CASCADE;
                 DROP INDEX entry_locks, event_key, event_key_type, event_key_sample
@@ -111,7 +127,12 @@ class QuerySchemaTest {
     void laterScriptsReachADatabaseOfThePreviousRelease() throws SQLException {
         append(1, 1);
         TestDatabase.execute(
-                settings, "DROP TABLE query_version; ALTER FUNCTION json_or_null PARALLEL SAFE");
+                settings,
+                """
+                DROP FUNCTION add_terms, delete_terms, filter_terms, is_substitute CASCADE;
+                DROP TABLE event_term, stream_name, query_version;
+                ALTER FUNCTION json_or_null PARALLEL SAFE
+                """);
         reopen();
         assertThat(
                         TestDatabase.query(
@@ -123,6 +144,14 @@ class QuerySchemaTest {
         // The previous release refuses any other version.
         assertThat(number("SELECT max(version) FROM schema_version")).isEqualTo(1);
         assertThat(matches(SEARCH)).containsExactly(0L);
+        assertThat(selected()).containsExactly(0L);
+        assertThat(streams()).containsExactly(new StreamKey("k", "s"));
+
+        TestDatabase.execute(settings, "DELETE FROM event_term; DELETE FROM stream_name");
+        assertThat(problems())
+                .containsExactly(
+                        "the table event_term lacks 3 types, categories or tags",
+                        "the table stream_name lacks 1 streams");
     }
 
     /// An edit would never reach existing databases. Add a script, and its line here.
@@ -148,7 +177,9 @@ class QuerySchemaTest {
                                 "db/ridgeline-query/V1__index_types_and_tags.sql",
                                 "1b5122c2",
                                 "db/ridgeline-query/V2__read_all_json.sql",
-                                "4c09d2db"));
+                                "4c09d2db",
+                                "db/ridgeline-query/V3__index_filters_and_names.sql",
+                                "2cfeb1a3"));
         assertThat(checksums.keySet())
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.concat(Schema.SCRIPTS.stream(), QuerySchema.SCRIPTS.stream())
@@ -217,6 +248,11 @@ class QuerySchemaTest {
         assertThat(number("SELECT sum(length(data_bytes)) FROM events WHERE stream = 's'"))
                 .isEqualTo(1_000);
         assertThat(matches(SEARCH)).containsExactly(299L);
+        assertThat(selected()).containsExactly(299L);
+        assertThat(streams()).containsExactly(new StreamKey("k", "s"));
+        assertThat(number("SELECT count(*) FROM event_term WHERE term <> hashtextextended('T', 1)"))
+                .as("rows for the two tags, and for the type and the category of the trim")
+                .isEqualTo(4);
         assertThat(problems()).isEmpty();
     }
 
