@@ -19,10 +19,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "streams",
         description = "List streams, with their last versions.",
-        footer = {
-            "",
-            "The list is ordered by partition, then by age. A complete one reads all logs, whatever the prefix."
-        })
+        footer = {"", "The list is ordered by name, and comes from an index."})
 final class StreamsCommand implements Callable<Integer> {
     private static final int PAGE_STREAMS = 1_000;
 

@@ -15,6 +15,7 @@ import io.ridgeline.client.internal.Feed;
 import io.ridgeline.client.internal.FeedFactory;
 import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.Slots;
+import io.ridgeline.client.internal.Utf8;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -75,8 +76,33 @@ public final class Read {
         return this;
     }
 
-    /// Returns only the events that match a query. With [Source#key], the server uses an index;
-    /// otherwise it scans the source.
+    /// Returns only streams with this prefix. Several prefixes are alternatives.
+    ///
+    /// @param prefix of the stream
+    public Read streamPrefix(String prefix) {
+        filter.addStreamPrefixes(Utf8.checked(prefix));
+        return this;
+    }
+
+    /// Returns only events of this type. Several types are alternatives.
+    ///
+    /// @param type the type, which may be that of placeholders
+    public Read type(String type) {
+        filter.addTypes(Utf8.checked(type));
+        return this;
+    }
+
+    /// Returns only events with this tag. Several tags must all be present.
+    ///
+    /// @param key of the tag
+    /// @param value of the tag
+    public Read tag(String key, String value) {
+        filter.addTagsBuilder().setKey(Utf8.checked(key)).setValue(Utf8.checked(value));
+        return this;
+    }
+
+    /// Returns only the events that match a query. Except in a single stream, the server uses an
+    /// index for it.
     public Read matching(Query query) {
         filter.setQuery(query.toMessage());
         return this;
@@ -194,7 +220,10 @@ public final class Read {
     }
 
     private boolean isFiltered() {
-        return filter.hasQuery() || filter.hasCreatedFromMicros();
+        return filter.hasQuery()
+                || filter.hasCreatedFromMicros()
+                || filter.getStreamPrefixesCount() + filter.getTypesCount() + filter.getTagsCount()
+                        > 0;
     }
 
     private Message request(Cursor cursor, long remaining, SortedSet<Integer> partitions) {

@@ -13,6 +13,7 @@ import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.ListStreamsRequest;
+import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.client.internal.AppendDispatcher;
 import io.ridgeline.client.internal.AppendQueue;
 import io.ridgeline.client.internal.ClientOptions;
@@ -294,8 +295,8 @@ public final class RidgelineClient implements AutoCloseable {
 
     /// Lists streams, page by page. Needs the role `operator` or `admin`.
     ///
-    /// The pages contain each stream once; one that is created meanwhile may be missing. All pages
-    /// together read all logs, even with a prefix, so this suits tools rather than applications.
+    /// The pages contain each stream once, [ordered by name][StreamPage]; one that is created
+    /// meanwhile may be missing. A page comes from an index, however many streams there are.
     ///
     /// @param prefix the beginning of their names; empty for all
     /// @param pageToken [StreamPage#nextPageToken] of the previous page; empty for the first one
@@ -304,10 +305,9 @@ public final class RidgelineClient implements AutoCloseable {
         ListStreamsRequest request =
                 ListStreamsRequest.newBuilder()
                         .setPrefix(Utf8.checked(prefix))
-                        .setPageToken(pageToken)
                         .setLimit(limit)
                         .build();
-        return streams(request);
+        return new StreamLister(this::listStreams, request).page(pageToken);
     }
 
     /// Looks up a stream whose partition key is its name, without a search. Needs the role
@@ -317,23 +317,22 @@ public final class RidgelineClient implements AutoCloseable {
     /// @return empty if there is none. Nodes of release 7dbcdf86 search instead, and may not find
     ///   it
     public Optional<StreamPage.Summary> stream(String name) {
-        return streams(
-                        ListStreamsRequest.newBuilder()
-                                .setPrefix(Utf8.checked(name))
-                                .setWholeName(true)
-                                .build())
-                .streams()
-                .stream()
+        ListStreamsRequest request =
+                ListStreamsRequest.newBuilder()
+                        .setPrefix(Utf8.checked(name))
+                        .setWholeName(true)
+                        .build();
+        return StreamPage.of(listStreams(request).getStreamsList(), "").streams().stream()
                 .filter(found -> found.stream().equals(name) && found.partitionKey().equals(name))
                 .findFirst();
     }
 
-    private StreamPage streams(ListStreamsRequest request) {
+    private ListStreamsResponse listStreams(ListStreamsRequest request) {
         if (nodes.map().partitions().isEmpty()) {
             // Learns the other nodes, in case a replica of this one cannot be read.
             partitions();
         }
-        return StreamPage.of(await(unaryCalls.askAny(AdminGrpc.getListStreamsMethod(), request)));
+        return await(unaryCalls.askAny(AdminGrpc.getListStreamsMethod(), request));
     }
 
     /// {@return the numbers of all partitions of the cluster, including those that have ended}

@@ -1,12 +1,13 @@
 package io.ridgeline.client;
 
-import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.StreamSummary;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/// A page of the list of streams, by partition and then by age.
+/// A page of the list of streams, in the order of their names and then of their partition keys, by
+/// code points. If a node has no index of names, because of its release or its storage plugin, the
+/// rest of the list is ordered by partition and then by age.
 ///
 /// @param streams can be fewer than requested, or none, even if more pages follow
 /// @param nextPageToken the token for the next page; empty on the last one
@@ -32,10 +33,8 @@ public record StreamPage(List<Summary> streams, String nextPageToken) {
             long events,
             Instant lastChange) {}
 
-    static StreamPage of(ListStreamsResponse page) {
-        return new StreamPage(
-                page.getStreamsList().stream().map(StreamPage::summary).toList(),
-                page.getNextPageToken());
+    static StreamPage of(List<StreamSummary> streams, String nextPageToken) {
+        return new StreamPage(streams.stream().map(StreamPage::summary).toList(), nextPageToken);
     }
 
     private static Summary summary(StreamSummary stream) {

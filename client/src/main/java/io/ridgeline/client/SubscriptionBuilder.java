@@ -116,7 +116,8 @@ public final class SubscriptionBuilder {
         return this;
     }
 
-    /// Delivers only events that match a query. With [Source#key], the server uses an index.
+    /// Delivers only events that match a query. Except in a single stream, the server uses an index
+    /// for it.
     public SubscriptionBuilder matching(Query query) {
         filter.setQuery(query.toMessage());
         return this;

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,16 +22,18 @@ import org.jspecify.annotations.Nullable;
 /// for the next page, if there is one.
 final class EventQueries {
     private static final int PAGE_ITEMS = 50;
-    private static final int SEARCHED_EVENTS_MAX = 10_000;
-    private static final int SEARCHED_BYTES_MAX = 16 << 20;
-    private static final int SEARCHED_PARTITIONS_MAX = 32;
+    private static final int PAGE_BYTES_MAX = 16 << 20;
+
+    /// The time after which a page ends with the partition that is being searched.
+    private static final long PAGE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private static final int PREVIEW_BYTES = 160;
     private static final int CONTENT_BYTES_MAX = 256 << 10;
 
     private EventQueries() {}
 
-    /// {@return a page of streams} The one whose whole name was entered comes first, since the
-    /// search may take minutes to reach it.
+    /// {@return a page of streams} The one whose whole name was entered comes first, even if a
+    /// storage without an index of names would take minutes to reach it.
     static JsonObject streams(RidgelineClient client, Parameters parameters) {
         String prefix = parameters.text("prefix");
         String token = parameters.text("pageToken");
@@ -63,36 +66,40 @@ final class EventQueries {
                 parameters.text("source").isEmpty()
                         ? 0
                         : (int) Math.min(parameters.number("source"), sources.size());
-        int end = Math.min(sources.size(), first + SEARCHED_PARTITIONS_MAX);
         List<JsonObject> found = new ArrayList<>();
-        long eventsLeft = selection.isFiltered() ? SEARCHED_EVENTS_MAX : PAGE_ITEMS;
-        long bytesLeft = SEARCHED_BYTES_MAX;
-        for (int i = first; i < end; i++) {
+        long bytesLeft = PAGE_BYTES_MAX;
+        long startNanos = System.nanoTime();
+        for (int i = first; i < sources.size(); i++) {
+            if (i > first && System.nanoTime() - startNanos >= PAGE_NANOS) {
+                return page(found, JsonObject.of("source", i));
+            }
             // A local read also works without a quorum. One more event tells where the next page
             // begins.
-            Read read = client.read(sources.get(i)).local().backward().limit(eventsLeft + 1);
+            Read read =
+                    selection
+                            .read(client, sources.get(i))
+                            .local()
+                            .backward()
+                            .limit(PAGE_ITEMS - found.size() + 1);
             if (i == first && !parameters.text("from").isEmpty()) {
                 read.from(parameters.number("from"));
             }
             try (EventIterator events = read.iterator()) {
                 while (events.hasNext()) {
                     RecordedEvent event = events.next();
-                    if (found.size() == PAGE_ITEMS || eventsLeft == 0 || bytesLeft <= 0) {
+                    if (found.size() == PAGE_ITEMS || bytesLeft <= 0) {
                         long from =
                                 selection.source() instanceof Source.OneStream
                                         ? event.version()
                                         : event.sequence();
                         return page(found, JsonObject.of("source", i, "from", from));
                     }
-                    eventsLeft--;
                     bytesLeft -= event.sizeBytes();
-                    if (selection.matches(event)) {
-                        found.add(summary(event));
-                    }
+                    found.add(summary(event));
                 }
             }
         }
-        return page(found, end < sources.size() ? JsonObject.of("source", end) : null);
+        return page(found, null);
     }
 
     /// {@return the event at a sequence, with the beginning of its data and metadata in Base64}

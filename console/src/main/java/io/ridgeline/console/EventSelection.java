@@ -1,6 +1,6 @@
 package io.ridgeline.console;
 
-import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.Read;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.SubscriptionBuilder;
@@ -9,12 +9,16 @@ import org.jspecify.annotations.Nullable;
 
 /// The events that a user has asked for.
 ///
+/// @param streamPrefix empty for all streams
 /// @param type empty for all types
 /// @param tag null for events with any tags
-record EventSelection(Source source, String type, @Nullable Tag tag) {
+record EventSelection(Source source, String streamPrefix, String type, @Nullable Tag tag) {
     static EventSelection of(Parameters parameters) {
         return new EventSelection(
-                source(parameters), parameters.text("type"), tag(parameters.text("tag")));
+                source(parameters),
+                parameters.text("prefix"),
+                parameters.text("type"),
+                tag(parameters.text("tag")));
     }
 
     private static Source source(Parameters parameters) {
@@ -40,17 +44,26 @@ record EventSelection(Source source, String type, @Nullable Tag tag) {
         return new Tag(text.substring(0, separator), text.substring(separator + 1));
     }
 
-    boolean isFiltered() {
-        return !type.isEmpty() || tag != null;
-    }
-
-    boolean matches(RecordedEvent event) {
-        return (type.isEmpty() || type.equals(event.type()))
-                && (tag == null || event.tags().contains(tag));
+    /// {@return a read of the selected events in a part of the source}
+    Read read(RidgelineClient client, Source part) {
+        Read read = client.read(part);
+        if (!streamPrefix.isEmpty()) {
+            read.streamPrefix(streamPrefix);
+        }
+        if (!type.isEmpty()) {
+            read.type(type);
+        }
+        if (tag != null) {
+            read.tag(tag.key(), tag.value());
+        }
+        return read;
     }
 
     SubscriptionBuilder subscribe(RidgelineClient client) {
         SubscriptionBuilder subscription = client.subscribe(source);
+        if (!streamPrefix.isEmpty()) {
+            subscription.streamPrefix(streamPrefix);
+        }
         if (!type.isEmpty()) {
             subscription.type(type);
         }

@@ -279,7 +279,7 @@ class ConsoleIT {
 
     @Test
     void theStreamWithExactlyTheNameComesFirst() {
-        // The search reaches it after a page of others.
+        // A page of others is older.
         Append append = client.append("late-0").partitionKey("late");
         for (int i = 0; i < 60; i++) {
             append.stream("late-" + i).event("T", "{}");
@@ -351,6 +351,17 @@ class ConsoleIT {
         browser.type("[name=tag]", "region=us" + Browser.ENTER);
         browser.awaitCount(ROWS, 2);
         browser.awaitText(ROWS, "TENT-9", "TENT-19");
+
+        browser.press("nav [href$=streams]");
+        browser.type("[name=prefix]", "orders-" + Browser.ENTER);
+        browser.awaitText(".filters", "Events of these streams");
+        browser.screenshot("streams");
+        browser.press(".filters [href*='events?prefix']");
+        browser.awaitCount(ROWS, 50);
+        browser.type("[name=type]", "OrderPaid");
+        browser.type("[name=tag]", "region=us" + Browser.ENTER);
+        browser.awaitCount(ROWS, 2);
+        browser.screenshot("filters");
     }
 
     @Test

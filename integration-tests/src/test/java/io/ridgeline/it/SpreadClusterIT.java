@@ -110,7 +110,7 @@ class SpreadClusterIT {
                 }
                 assertThat(cli(cluster.node(1)).lines("streams", "--prefix", "s-"))
                         .extracting(stream -> stream.get("stream").asText())
-                        .containsExactlyInAnyOrderElementsOf(Set.copyOf(streamOfId.values()));
+                        .containsExactlyElementsOf(new TreeSet<>(streamOfId.values()));
                 Set<Integer> filled = new TreeSet<>();
                 cli(cluster.node(1))
                         .lines("read", "--all")

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,15 +69,46 @@ class ListStreamsApiTest {
             assertThat(pages(limit))
                     .allMatch(page -> page.streams().size() <= limit)
                     .flatMap(StreamPage::streams)
-                    .containsExactlyInAnyOrder(
+                    .containsExactly(
+                            new StreamPage.Summary(a, a, own, 0, 1, Instant.ofEpochSecond(7)),
                             new StreamPage.Summary(a, "k", shared, 2, 3, Instant.ofEpochSecond(5)),
-                            new StreamPage.Summary(b, "k", shared, 1, 2, Instant.ofEpochSecond(6)),
-                            new StreamPage.Summary(a, a, own, 0, 1, Instant.ofEpochSecond(7)));
+                            new StreamPage.Summary(b, "k", shared, 1, 2, Instant.ofEpochSecond(6)));
         }
     }
 
     @Test
+    void partitionsAreMergedByNameAndTokensOfAScanStillWork() {
+        List<String> names = IntStream.range(100, 160).mapToObj(i -> prefix + i).toList();
+        // Half of them share a partition, whose names are fetched in several steps.
+        for (int i = 0; i < names.size(); i++) {
+            String name = names.get(i * 7 % names.size());
+            client.append(name).partitionKey(i % 2 == 0 ? "k" : name).event(event(i)).send();
+        }
+        client.trim(names.getFirst()).partitionKey("k").keepLast(0).send();
+        for (int limit : List.of(7, 60)) {
+            assertThat(pages(limit))
+                    .flatMap(StreamPage::streams)
+                    .map(StreamPage.Summary::stream)
+                    .isEqualTo(names);
+        }
+        assertThat(client.streams(prefix + 100, "", 10).streams())
+                .map(StreamPage.Summary::events)
+                .containsExactly(0L);
+
+        List<StreamPage.Summary> scanned = new ArrayList<>();
+        for (String token = "0:0"; !token.isEmpty(); ) {
+            StreamPage page = client.streams(prefix, token, 7);
+            scanned.addAll(page.streams());
+            token = page.nextPageToken();
+        }
+        assertThat(scanned)
+                .map(StreamPage.Summary::stream)
+                .containsExactlyInAnyOrderElementsOf(names);
+    }
+
+    @Test
     void invalidTokensAndLimitsAreRefused() {
+        assertThatThrownBy(() -> client.streams("", "n6-", 1)).hasMessageContaining("page_token");
         assertThatThrownBy(() -> client.streams("", "-1:0", 1)).hasMessageContaining("page_token");
         assertThatThrownBy(() -> client.streams("", "", -1)).hasMessageContaining("limit");
     }

@@ -42,9 +42,14 @@ public final class Comparison implements Callable<Integer> {
     /// The modes that replace the usual comparison, with the other options that each one accepts.
     private static final Map<String, List<String>> MODES =
             Map.of(
-                    "--baseline", List.of("--seconds", "--warm-up", "--rounds"),
-                    "--growth", List.of("--seconds", "--warm-up"),
-                    "--turns", List.of("--seconds", "--warm-up", "--nodes"));
+                    "--baseline",
+                    List.of("--seconds", "--warm-up", "--rounds"),
+                    "--growth",
+                    List.of("--seconds", "--warm-up"),
+                    "--searches",
+                    List.of(),
+                    "--turns",
+                    List.of("--seconds", "--warm-up", "--nodes"));
 
     @Spec CommandSpec spec;
 
@@ -122,6 +127,11 @@ public final class Comparison implements Callable<Integer> {
                             + " of these numbers of million events. Prints a table.")
     List<Integer> growth = List.of();
 
+    @Option(
+            names = "--searches",
+            description = "Only measure searches in 1 and 10 million events. Prints a table.")
+    boolean withSearches;
+
     private final Map<String, String> ratios = new LinkedHashMap<>();
 
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -145,6 +155,8 @@ public final class Comparison implements Callable<Integer> {
         try {
             if (withBaseline) {
                 compareWithBaseline(contenders, folder);
+            } else if (withSearches) {
+                System.out.print(new SearchTable(root, folder).measure());
             } else if (!growth.isEmpty()) {
                 System.out.print(
                         new GrowthTable(root, folder, seconds, warmUpSeconds)
@@ -170,7 +182,12 @@ public final class Comparison implements Callable<Integer> {
                     throw new ParameterException(
                             spec.commandLine(),
                             "%s does not work with %s, which takes only %s"
-                                    .formatted(option, mode, String.join(", ", options)));
+                                    .formatted(
+                                            option,
+                                            mode,
+                                            options.isEmpty()
+                                                    ? "itself"
+                                                    : String.join(", ", options)));
                 }
             }
         });

@@ -84,6 +84,11 @@ public final class CallAccess {
         return user.mayAccess(stream);
     }
 
+    /// {@return the prefixes of the streams that the call may see; empty if it may see all}
+    public List<String> streamPrefixes() {
+        return user.streamPrefixes();
+    }
+
     /// Checks that the call may access a stream.
     ///
     /// @throws RefusedException if it may not

@@ -6,13 +6,18 @@ import io.ridgeline.runtime.wire.QueryParser;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.Tag;
+import io.ridgeline.spi.storage.Selection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The filter of a read or subscription. An event matches if it satisfies all criteria that are
 /// set.
 final class EventFilter {
+    private static final int SHARED_TERMS_MAX = 256;
+
     private final List<String> streamPrefixes;
     private final Set<String> types;
     private final Set<Tag> tags;
@@ -33,6 +38,34 @@ final class EventFilter {
 
     static EventFilter of(Filter filter) {
         return new EventFilter(filter);
+    }
+
+    /// {@return a selection of at least the stored events that match; null if it would be all}
+    @Nullable Selection selection() {
+        if (streamPrefixes.isEmpty()
+                && types.isEmpty()
+                && tags.isEmpty()
+                && query.equals(Query.ALL)) {
+            return null;
+        }
+        // Each item of the query repeats these lists, so long ones are left to the check of events.
+        List<String> commonTypes =
+                types.size() <= SHARED_TERMS_MAX ? List.copyOf(types) : List.of();
+        List<Tag> commonTags = tags.stream().sorted().limit(SHARED_TERMS_MAX).toList();
+        List<Query.Item> items =
+                query.items().stream()
+                        .map(item ->
+                                new Query.Item(
+                                        item.types().isEmpty() ? commonTypes : item.types(),
+                                        Stream.concat(item.tags().stream(), commonTags.stream())
+                                                .toList()))
+                        .toList();
+        return new Selection(streamPrefixes, new Query(items));
+    }
+
+    /// {@return whether the filter asks for a type by its name}
+    boolean namesType(String type) {
+        return types.contains(type);
     }
 
     boolean matches(Events event) {

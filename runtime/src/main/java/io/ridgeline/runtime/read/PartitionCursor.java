@@ -40,6 +40,9 @@ final class PartitionCursor {
     /// Set if the cursor reads the events of one key.
     private @Nullable QueryCursor query;
 
+    /// Set if the cursor reads the whole partition, and may pass over events that do not match.
+    private @Nullable FilteredLog filtered;
+
     /// Whether events were omitted since the last one that was sent.
     private boolean afterGap;
 
@@ -83,6 +86,18 @@ final class PartitionCursor {
         cursor.query = query == null ? null : query.fromStart();
         cursor.afterGap = afterGap;
         return cursor;
+    }
+
+    /// Lets a cursor over a whole partition pass over events that do not match a filter. Further
+    /// calls must name the same filter.
+    void narrowTo(EventFilter filter) {
+        if (filtered == null && stream == null && query == null) {
+            filtered = FilteredLog.of(partition, direction, filter);
+        }
+    }
+
+    boolean isNarrowed() {
+        return filtered != null;
     }
 
     /// {@return the end of the range that was searched; null unless the cursor reads a key}
@@ -181,7 +196,15 @@ final class PartitionCursor {
             return readStream(stream, end.index(), bytesMax, visible);
         }
         List<Entry> entries =
-                partition.reader().transactions(next, direction, end.index(), bytesMax);
+                filtered == null
+                        ? partition.reader().transactions(next, direction, end.index(), bytesMax)
+                        : filtered.read(next, end, bytesMax);
+        if (filtered != null && entries.isEmpty()) {
+            // A log that was just deleted for a rebuild has no matches, which proves nothing.
+            CallReadIndexes.readable(partition);
+            // A subscription does not search this range again.
+            next = direction == Direction.FORWARD ? Math.max(next, end.lastSequence() + 1) : -1;
+        }
         return readEntries(entries, Trims.among(entries, partition, end.index()), visible);
     }
 

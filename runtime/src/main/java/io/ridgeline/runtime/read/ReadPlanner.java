@@ -185,12 +185,10 @@ final class ReadPlanner {
             long limit,
             Consistency consistency,
             Filter filter) {
+        EventFilter events = EventFilter.of(filter);
+        part.cursor().narrowTo(events);
         return new ReadPlan(
-                scope,
-                List.of(part),
-                limit,
-                consistency == Consistency.LINEARIZABLE,
-                EventFilter.of(filter));
+                scope, List.of(part), limit, consistency == Consistency.LINEARIZABLE, events);
     }
 
     private static void requireForward(Direction direction, boolean hasNumber, String number) {
@@ -216,12 +214,14 @@ final class ReadPlanner {
                             PartitionCursor.after(partition, null, start),
                             Math.max(start, visible.getOrDefault(partition.id(), -1L))));
         }
+        EventFilter filter = EventFilter.of(request.getFilter());
+        parts.forEach(part -> part.cursor().narrowTo(filter));
         return new ReadPlan(
                 scope(request.getPartitionsList()),
                 parts,
                 limit(request.hasLimit(), request.getLimit()),
                 request.getConsistency() == Consistency.LINEARIZABLE,
-                EventFilter.of(request.getFilter()));
+                filter);
     }
 
     private static ReadPlan.Scope scope(List<Integer> partitions) {

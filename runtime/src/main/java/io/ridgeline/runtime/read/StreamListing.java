@@ -2,7 +2,6 @@ package io.ridgeline.runtime.read;
 
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
-import io.ridgeline.api.v1.StreamSummary;
 import io.ridgeline.engine.PartitionView;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.ReadRefusals;
@@ -19,21 +18,20 @@ import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Collects one page of the list of streams.
+/// Answers a request for a page of the list of streams: with [NameListing] if possible, and
+/// otherwise by a scan, for clients and storage plugins that do not know the index of names.
 ///
-/// Storage plugins need not index the names of streams, so this searches the confirmed logs for
-/// events with version 0, and looks up the last event of each stream that matches. A page token is
-/// the partition and the sequence to continue at, which are the same on all replicas.
+/// The scan searches the confirmed logs for events with version 0. A page token is the partition
+/// and the sequence to continue at, which are the same on all replicas.
 ///
 /// A stream is listed with the partition that has it now, although its first event may be in an
 /// ancestor. While an ancestor is searched, the token ends with its number.
@@ -41,12 +39,6 @@ public final class StreamListing {
     private static final int LIMIT_DEFAULT = 100;
     private static final int LIMIT_MAX = 1_000;
     private static final int READ_BYTES = 256 << 10;
-
-    /// The size of the entries after which a page ends, including those of lookups.
-    private static final int PAGE_WORK_BYTES = 16 << 20;
-
-    /// Ends a page on slow storage before its client gives up.
-    private static final long PAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /// The place at which a page begins.
     ///
@@ -94,9 +86,7 @@ public final class StreamListing {
     private final ListStreamsRequest request;
     private final CallAccess access;
     private final int limit;
-    private final long startNanos = System.nanoTime();
-    private final ListStreamsResponse.Builder page = ListStreamsResponse.newBuilder();
-    private long workBytes;
+    private final ListedStreams page;
 
     /// @throws RefusedException if the limit is not valid
     public StreamListing(ListStreamsRequest request, CallAccess access) {
@@ -112,6 +102,7 @@ public final class StreamListing {
         this.request = request;
         this.access = access;
         limit = request.getLimit() == 0 ? LIMIT_DEFAULT : request.getLimit();
+        page = new ListedStreams(limit);
     }
 
     /// {@return the page} Blocks on the storage. Call it once.
@@ -123,6 +114,24 @@ public final class StreamListing {
         if (request.getWholeName()) {
             return lookUp(partitions, addresses);
         }
+        if (request.hasByName() || request.getPageToken().isEmpty()) {
+            Optional<ListStreamsResponse> byName =
+                    new NameListing(request, access, partitions, new ListedStreams(limit))
+                            .read(addresses)
+                            // Other clients could not ask for the rest.
+                            .filter(found ->
+                                    request.hasByName()
+                                            || (!found.hasNextAfter()
+                                                    && found.getOtherPartitionsCount() == 0));
+            if (byName.isPresent()) {
+                return byName.get();
+            }
+        }
+        return scan(partitions, addresses);
+    }
+
+    private ListStreamsResponse scan(
+            PartitionTable partitions, Function<NodeId, String> addresses) {
         PageToken start = PageToken.parse(request.getPageToken());
         Partition named = partitions.get(start.owner());
         if (named == null || !named.hasBegun()) {
@@ -151,7 +160,8 @@ public final class StreamListing {
                                         start.sequenceOf(owner, searched))
                                 : OptionalLong.of(0);
                 if (next.isPresent()) {
-                    return page.setNextPageToken(
+                    return page.response()
+                            .setNextPageToken(
                                     new PageToken(owner.id(), searched.id(), next.getAsLong())
                                             .text())
                             .build();
@@ -159,14 +169,14 @@ public final class StreamListing {
                 isFirst = false;
             }
         }
-        return page.build();
+        return page.response().build();
     }
 
     private ListStreamsResponse lookUp(
             PartitionTable partitions, Function<NodeId, String> addresses) {
         String name = request.getPrefix();
         if (name.isEmpty() || name.startsWith("$") || !access.canSee(name)) {
-            return page.build();
+            return page.response().build();
         }
         KeyPartitions ofKey = new KeyPartitions(partitions.allOfSlot(Slots.slotOf(name)));
         for (Partition searched : ofKey.all()) {
@@ -177,12 +187,13 @@ public final class StreamListing {
         }
         StreamKey stream = new StreamKey(name, name);
         if (ofKey.nextVersion(stream, ofKey.owner().published().watermark().index()) > 0) {
-            page.addStreams(summary(ofKey, stream));
+            page.add(ofKey, stream);
         }
-        return page.build();
+        return page.response().build();
     }
 
-    private static @Nullable Refusal findObstacle(
+    /// {@return the reason why this node cannot search a partition for the streams of its owner}
+    static @Nullable Refusal findObstacle(
             Partition owner, Partition searched, Function<NodeId, String> addresses) {
         if (!owner.servesReads()) {
             return ReadRefusals.notReplica(owner.id(), owner.replicas(), addresses);
@@ -192,7 +203,7 @@ public final class StreamListing {
                 : ReadRefusals.unreadable(owner.id());
     }
 
-    private static boolean hasHandedOver(Partition partition, PartitionTable partitions) {
+    static boolean hasHandedOver(Partition partition, PartitionTable partitions) {
         List<Partition> begun = partition.begunChildren();
         if (!begun.isEmpty()
                 && begun.size() < partitions.lineage().childrenOf(partition.id()).size()) {
@@ -201,7 +212,7 @@ public final class StreamListing {
         return !begun.isEmpty();
     }
 
-    private static List<Partition> withAncestors(Partition partition) {
+    static List<Partition> withAncestors(Partition partition) {
         return Stream.concat(partition.ancestors().stream(), Stream.of(partition))
                 .sorted(Comparator.comparing(Partition::id))
                 .toList();
@@ -217,7 +228,7 @@ public final class StreamListing {
             List<Entry> entries =
                     partition.reader().transactions(next, Direction.FORWARD, lastIndex, READ_BYTES);
             for (Entry entry : requireAny(entries, partition)) {
-                workBytes += entry.lengthBytes();
+                page.addWork(entry.lengthBytes());
                 Transaction transaction = entry.transaction();
                 Events event = transaction.events();
                 while (event.next()) {
@@ -231,65 +242,24 @@ public final class StreamListing {
                         if (!ofKey.contains(owner)) {
                             continue;
                         }
-                        if (page.getStreamsCount() == limit) {
+                        if (page.isFull()) {
                             return OptionalLong.of(event.sequence());
                         }
-                        page.addStreams(
-                                summary(
-                                        new KeyPartitions(
-                                                ofKey.subList(0, ofKey.indexOf(owner) + 1)),
-                                        transaction.streams().get(event.streamPlace())));
-                        if (hasWorkedEnough()) {
+                        page.add(
+                                new KeyPartitions(ofKey.subList(0, ofKey.indexOf(owner) + 1)),
+                                transaction.streams().get(event.streamPlace()));
+                        if (page.hasWorkedEnough()) {
                             return OptionalLong.of(event.sequence() + 1);
                         }
                     }
                 }
                 next = transaction.lastSequence() + 1;
             }
-            if (hasWorkedEnough()) {
+            if (page.hasWorkedEnough()) {
                 return OptionalLong.of(next);
             }
         }
         return OptionalLong.empty();
-    }
-
-    private boolean hasWorkedEnough() {
-        return workBytes >= PAGE_WORK_BYTES || System.nanoTime() - startNanos >= PAGE_NANOS;
-    }
-
-    private StreamSummary.Builder summary(KeyPartitions ofKey, StreamKey stream) {
-        Partition partition = ofKey.owner();
-        long lastIndex = partition.published().watermark().index();
-        List<Entry> found = List.of();
-        for (Iterator<Partition> newest = ofKey.all().reversed().iterator();
-                found.isEmpty() && newest.hasNext(); ) {
-            Partition each = newest.next();
-            found =
-                    each.reader().stream(
-                            stream,
-                            Long.MAX_VALUE,
-                            Direction.BACKWARD,
-                            ofKey.lastIndex(each, lastIndex),
-                            1);
-        }
-        Entry last = requireAny(found, partition).getFirst();
-        workBytes += last.lengthBytes();
-        StreamSummary.Builder summary =
-                StreamSummary.newBuilder()
-                        .setStream(stream.stream())
-                        .setPartitionKey(stream.partitionKey())
-                        .setPartition(partition.id().value());
-        long trimmed = ofKey.firstVersion(stream, lastIndex);
-        int place = last.transaction().streams().indexOf(stream);
-        Events event = last.transaction().events();
-        while (event.next()) {
-            if (event.streamPlace() == place) {
-                summary.setLastVersion(event.version())
-                        .setEvents(event.version() + 1 - trimmed)
-                        .setLastChangeMicros(event.createdMicros());
-            }
-        }
-        return summary;
     }
 
     /// Confirmed entries are missing only if the replica has just been deleted for a rebuild.

@@ -240,26 +240,37 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> implements Eve
         }
         out = ThreadLocalOutput.take();
         reading = partition;
+        partition.cursor().narrowTo(filter);
+        long before = partition.readSequence();
         boolean any = partition.read(reads.pageBytes(), this);
         sendEvents();
+        if (!any && partition.cursor().isNarrowed()) {
+            countEvents(partition.readSequence() - before);
+        }
         Objects.requireNonNull(progress).onSent(partition);
         return any;
     }
 
     @Override
     public boolean accept(Partition partition, Transaction transaction, Events event) {
-        eventsSinceCheckpoint++;
         SubscribedPartition current = Objects.requireNonNull(reading);
+        long events = current.cursor().isNarrowed() ? event.sequence() - current.readSequence() : 1;
         current.onRead(event);
         current.cursor().write(out, EVENTS_EVENTS, access, filter, transaction, event);
         if (out.length() >= reads.pageBytes()) {
             sendEvents();
         }
+        countEvents(events);
+        return !isStepFull();
+    }
+
+    /// Counts events that were read or passed over, and sends a checkpoint after enough of them.
+    private void countEvents(long events) {
+        eventsSinceCheckpoint += events;
         if (eventsSinceCheckpoint >= checkpointEvents && plan != null) {
             sendEvents();
             sendCheckpoint(plan);
         }
-        return !isStepFull();
     }
 
     private void sendEvents() {

@@ -25,6 +25,7 @@ export function events(context) {
       ${parameters.partition
         ? field('Partition', 'partition', parameters.partition, 'all partitions')
         : field('Partition key', 'key', parameters.key, 'same as the stream')}
+      ${field('Stream begins with', 'prefix', parameters.prefix, 'any prefix')}
       ${field('Type', 'type', parameters.type, 'all types')}
       ${field('Tag', 'tag', parameters.tag, 'key=value')}
       <button class="primary">Search</button>

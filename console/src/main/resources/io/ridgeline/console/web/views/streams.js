@@ -24,6 +24,7 @@ export function streams(context) {
       ${field('Name begins with', 'prefix', prefix, 'all streams')}
       <button class="primary">Search</button>
       ${prefix && session.mayRead ? html`<a class="button" href=${link('events', { stream: prefix })}>Open by exact name</a>` : nothing}
+      ${prefix && session.mayRead ? html`<a class="button" href=${link('events', { prefix })}>Events of these streams</a>` : nothing}
     </form>
     ${searchResults('Streams', columns, found)}`;
 }
