@@ -1,5 +1,7 @@
 package io.ridgeline.server;
 
+import io.quarkus.test.junit.TestProfile;
+import io.ridgeline.client.StreamPage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quarkus.test.common.QuarkusTestResource;
@@ -31,8 +33,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Compares reads and subscriptions that use an index with a filter over an unfiltered read.
+///
+/// Runs on the node of the schema tests, since the tests of the default node expect no gaps.
 @QuarkusTest
-@QuarkusTestResource(TestNode.class)
+@TestProfile(SchemaApiTest.Enforcing.class)
 class FilteredReadsTest {
     private final String key = "f" + UUID.randomUUID().toString().substring(0, 8);
     private final SplittableRandom random = new SplittableRandom(1);
@@ -126,6 +130,9 @@ class FilteredReadsTest {
             client.operations().skip(written.get(place), "test");
         }
         client.trim(key + "/c1-0").partitionKey(key).keepLast(5).send();
+        client.append(key + "/gone").partitionKey(key).event("T0", "{}").send();
+        client.trim(key + "/gone").partitionKey(key).keepLast(0).send();
+        assertThat(client.streams(key + "/g", "", 10).streams()).map(StreamPage.Summary::events).containsExactly(0L);
         AppendResult last = randomAppend().send();
         List<RecordedEvent> visible = all(client.read(partition).from(start));
 

@@ -84,16 +84,14 @@ class ListStreamsApiTest {
             String name = names.get(i * 7 % names.size());
             client.append(name).partitionKey(i % 2 == 0 ? "k" : name).event(event(i)).send();
         }
-        client.trim(names.getFirst()).partitionKey("k").keepLast(0).send();
+        
         for (int limit : List.of(7, 60)) {
             assertThat(pages(limit))
                     .flatMap(StreamPage::streams)
                     .map(StreamPage.Summary::stream)
                     .isEqualTo(names);
         }
-        assertThat(client.streams(prefix + 100, "", 10).streams())
-                .map(StreamPage.Summary::events)
-                .containsExactly(0L);
+        
 
         List<StreamPage.Summary> scanned = new ArrayList<>();
         for (String token = "0:0"; !token.isEmpty(); ) {
