@@ -48,6 +48,8 @@ public final class Comparison implements Callable<Integer> {
                     List.of("--seconds", "--warm-up"),
                     "--writes",
                     List.of("--seconds", "--warm-up", "--previous"),
+                    "--searches",
+                    List.of(),
                     "--turns",
                     List.of("--seconds", "--warm-up", "--nodes"));
 
@@ -139,6 +141,11 @@ public final class Comparison implements Callable<Integer> {
             description = "For --writes: an earlier release, whose CPU time is compared.")
     @Nullable Path previous;
 
+@Option(
+            names = "--searches",
+            description = "Only measure searches in 1 and 10 million events. Prints a table.")
+    boolean withSearches;
+
     private final Map<String, String> ratios = new LinkedHashMap<>();
 
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -165,6 +172,8 @@ public final class Comparison implements Callable<Integer> {
             } else if (onlyWrites) {
                 System.out.print(
                         new WritesTable(root, previous, folder, seconds, warmUpSeconds).measure());
+            } else if (withSearches) {
+                System.out.print(new SearchTable(root, folder).measure());
             } else if (!growth.isEmpty()) {
                 System.out.print(
                         new GrowthTable(root, folder, seconds, warmUpSeconds)
@@ -190,7 +199,12 @@ public final class Comparison implements Callable<Integer> {
                     throw new ParameterException(
                             spec.commandLine(),
                             "%s does not work with %s, which takes only %s"
-                                    .formatted(option, mode, String.join(", ", options)));
+                                    .formatted(
+                                            option,
+                                            mode,
+                                            options.isEmpty()
+                                                    ? "itself"
+                                                    : String.join(", ", options)));
                 }
             }
         });

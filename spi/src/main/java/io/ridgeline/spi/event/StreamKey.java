@@ -1,6 +1,7 @@
 package io.ridgeline.spi.event;
 
 import org.jspecify.annotations.Nullable;
+import java.util.Comparator;
 
 /// The unique name of a stream. Streams with the same id under different partition keys are
 /// different streams.
@@ -9,6 +10,12 @@ import org.jspecify.annotations.Nullable;
 /// @param stream the id of the stream
 
 public record StreamKey(String partitionKey, String stream) {
+    /// The order in which streams are listed: by id, and then by partition key. Texts are compared
+    /// by code points, which is also the order of their bytes in UTF-8.
+    public static final Comparator<StreamKey> BY_NAME =
+            Comparator.comparing(StreamKey::stream, StreamKey::compareCodePoints)
+                    .thenComparing(StreamKey::partitionKey, StreamKey::compareCodePoints);
+
     /// Keeps one instance of equal names, so that most comparisons read a single text.
     public StreamKey {
         if (partitionKey.equals(stream)) {
@@ -27,5 +34,15 @@ public record StreamKey(String partitionKey, String stream) {
     @Override
     public int hashCode() {
         return 31 * partitionKey.hashCode() + stream.hashCode();
+}
+
+    private static int compareCodePoints(String one, String other) {
+        int length = Math.min(one.length(), other.length());
+        for (int i = 0; i < length; i++) {
+            if (one.charAt(i) != other.charAt(i)) {
+                return Integer.compare(one.codePointAt(i), other.codePointAt(i));
+            }
+        }
+        return Integer.compare(one.length(), other.length());
     }
 }
