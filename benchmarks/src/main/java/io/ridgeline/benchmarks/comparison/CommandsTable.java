@@ -25,9 +25,7 @@ final class CommandsTable {
     }
 
     /// {@return the table in Markdown}
-    ///
-    /// @param options further options of `ridgeline bench commands`
-    String measure(List<String> options) throws IOException {
+    String measure() throws IOException {
         StringBuilder table =
                 new StringBuilder(
                         "| %s | callers | Ridgeline | events read | PostgreSQL | events read | ratio |%n"
@@ -46,7 +44,7 @@ final class CommandsTable {
             command.addAll(
                     List.of("--server", ridgeline.servers(), "--postgres", postgres.jdbcUrl()));
             command.addAll(List.of("--seconds", Integer.toString(TURN_SECONDS)));
-            command.addAll(options);
+
             for (String line : Processes.run(command).lines().toList()) {
                 table.append(row(JSON.readTree(line)));
             }

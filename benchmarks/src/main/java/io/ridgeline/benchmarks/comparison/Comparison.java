@@ -50,6 +50,10 @@ public final class Comparison implements Callable<Integer> {
                     List.of("--seconds", "--warm-up", "--previous"),
                     "--searches",
                     List.of(),
+                    "--commands",
+                    List.of("--nodes"),
+                    "--targets",
+                    List.of("--previous"),
                     "--turns",
                     List.of("--seconds", "--warm-up", "--nodes"));
 
@@ -102,7 +106,7 @@ public final class Comparison implements Callable<Integer> {
             description = "Compare with Apache Kafka, too, with an fsync after each append.")
     boolean withKafka;
 
-    @Option(names = "--only-appends", description = "Leave out bulk loading and replay.")
+    @Option(names = "--only-appends", description = "Leave out commands, bulk loading and replay.")
     boolean onlyAppends;
 
     @Option(
@@ -130,6 +134,18 @@ public final class Comparison implements Callable<Integer> {
     List<Integer> growth = List.of();
 
     @Option(
+            names = "--commands",
+            description =
+                    "Only compare commands, each a load and an append, with PostgreSQL. Prints a table.")
+    boolean onlyCommands;
+
+    @Option(
+            names = "--targets",
+            description =
+                    "Print the tables of --commands, for one node and three, of --searches and of --writes.")
+    boolean withTargets;
+
+    @Option(
             names = "--writes",
             description =
                     "Only measure the write path of three nodes against its targets. Prints a table.")
@@ -138,10 +154,11 @@ public final class Comparison implements Callable<Integer> {
     @Option(
             names = "--previous",
             paramLabel = "CHECKOUT",
-            description = "For --writes: an earlier release, whose CPU time is compared.")
+            description =
+                    "For --writes and --targets: an earlier release, whose CPU time is compared.")
     @Nullable Path previous;
 
-@Option(
+    @Option(
             names = "--searches",
             description = "Only measure searches in 1 and 10 million events. Prints a table.")
     boolean withSearches;
@@ -159,33 +176,60 @@ public final class Comparison implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         refuseOptionsOfOtherModes();
+        if (turns < 1 && spec.commandLine().getParseResult().hasMatchedOption("--turns")) {
+            throw new ParameterException(spec.commandLine(), "--turns takes a number from 1");
+        }
         if (growth.stream().anyMatch(millions -> millions < 1)) {
             throw new ParameterException(spec.commandLine(), "--growth takes numbers from 1");
         }
+        boolean isUsual =
+                MODES.keySet().stream()
+                        .noneMatch(spec.commandLine().getParseResult()::hasMatchedOption);
+        if (onlyCommands || withTargets || (isUsual && !onlyAppends && !skipsPostgres)) {
+            for (int count : withTargets ? List.of(1, BASELINE_NODES) : List.of(nodes)) {
+                inNewFolder((_, folder) ->
+                        System.out.println(new CommandsTable(root, folder, count).measure()));
+            }
+        }
+        if (withSearches || withTargets) {
+            inNewFolder((_, folder) -> System.out.println(new SearchTable(root, folder).measure()));
+        }
+        if (onlyWrites || withTargets) {
+            inNewFolder((_, folder) ->
+                    System.out.print(
+                            new WritesTable(root, previous, folder, seconds, warmUpSeconds)
+                                    .measure()));
+        }
+        if (withBaseline) {
+            inNewFolder(this::compareWithBaseline);
+        } else if (!growth.isEmpty()) {
+            inNewFolder((_, folder) ->
+                    System.out.print(
+                            new GrowthTable(root, folder, seconds, warmUpSeconds)
+                                    .measure(new TreeSet<>(growth))));
+        } else if (isUsual || turns > 0) {
+            inNewFolder(this::compareWithOthers);
+        }
+        return 0;
+    }
+
+    /// Measurements with servers and data of their own.
+    private interface Part {
+        /// @param contenders takes the systems that are stopped afterwards
+        void run(List<Contender> contenders, Path folder) throws IOException;
+    }
+
+    private static void inNewFolder(Part part) throws IOException {
         Path folder = Files.createTempDirectory("ridgeline-bench");
         // The user `postgres` has a directory inside this one.
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
         List<Contender> contenders = new ArrayList<>();
         try {
-            if (withBaseline) {
-                compareWithBaseline(contenders, folder);
-            } else if (onlyWrites) {
-                System.out.print(
-                        new WritesTable(root, previous, folder, seconds, warmUpSeconds).measure());
-            } else if (withSearches) {
-                System.out.print(new SearchTable(root, folder).measure());
-            } else if (!growth.isEmpty()) {
-                System.out.print(
-                        new GrowthTable(root, folder, seconds, warmUpSeconds)
-                                .measure(new TreeSet<>(growth)));
-            } else {
-                compareWithOthers(contenders, folder);
-            }
+            part.run(contenders, folder);
         } finally {
             contenders.reversed().forEach(Contender::close);
             Processes.delete(folder);
         }
-        return 0;
     }
 
     private void refuseOptionsOfOtherModes() {

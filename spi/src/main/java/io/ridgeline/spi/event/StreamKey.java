@@ -1,7 +1,7 @@
 package io.ridgeline.spi.event;
 
-import org.jspecify.annotations.Nullable;
 import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /// The unique name of a stream. Streams with the same id under different partition keys are
 /// different streams.
@@ -34,7 +34,7 @@ public record StreamKey(String partitionKey, String stream) {
     @Override
     public int hashCode() {
         return 31 * partitionKey.hashCode() + stream.hashCode();
-}
+    }
 
     private static int compareCodePoints(String one, String other) {
         int length = Math.min(one.length(), other.length());
