@@ -33,7 +33,8 @@ public record StreamKey(String partitionKey, String stream) {
 
     @Override
     public int hashCode() {
-        return 31 * partitionKey.hashCode() + stream.hashCode();
+        // An even factor, since the sum for two equal names must not lose its lowest bits.
+        return 62 * partitionKey.hashCode() + stream.hashCode();
     }
 
     private static int compareCodePoints(String one, String other) {

@@ -11,11 +11,31 @@ import org.jspecify.annotations.Nullable;
 /// There are two maps. Once the recent one is full, it replaces the older one. Unlike a single map
 /// in the order of use, this needs no list whose scattered nodes every append would change.
 final class StreamVersionCache {
-    private record Key(int logId, StreamKey stream) {}
+    private record Key(int logId, StreamKey stream) {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key key && logId == key.logId && stream.equals(key.stream);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * stream.hashCode() + logId;
+        }
+    }
+
+    /// Changed in place, so that an append gives the garbage collector no old object to scan.
+    private static final class Head {
+        private final Key key;
+        private long version;
+
+        Head(Key key) {
+            this.key = key;
+        }
+    }
 
     private final int recentMax;
-    private Map<Key, Long> recent = new HashMap<>();
-    private Map<Key, Long> older = new HashMap<>();
+    private Map<Key, Head> recent = new HashMap<>();
+    private Map<Key, Head> older = new HashMap<>();
 
     /// @param streamsMax the maximum number of streams
     StreamVersionCache(int streamsMax) {
@@ -24,24 +44,34 @@ final class StreamVersionCache {
 
     /// {@return the last version of a stream, or [PartitionIndex#NOT_CACHED]}
     long get(int logId, StreamKey stream) {
-        Key key = new Key(logId, stream);
-        @Nullable Long version = recent.get(key);
-        if (version == null) {
-            version = older.get(key);
-            if (version == null) {
-                return PartitionIndex.NOT_CACHED;
-            }
-            put(key, version);
-        }
-        return version;
+        @Nullable Head head = find(new Key(logId, stream));
+        return head == null ? PartitionIndex.NOT_CACHED : head.version;
     }
 
     void put(int logId, StreamKey stream, long version) {
-        put(new Key(logId, stream), version);
+        Key key = new Key(logId, stream);
+        @Nullable Head head = find(key);
+        if (head == null) {
+            head = new Head(key);
+            addRecent(head);
+        }
+        head.version = version;
     }
 
-    private void put(Key key, Long version) {
-        if (recent.put(key, version) == null && recent.size() >= recentMax) {
+    private @Nullable Head find(Key key) {
+        @Nullable Head head = recent.get(key);
+        if (head == null) {
+            head = older.get(key);
+            if (head != null) {
+                addRecent(head);
+            }
+        }
+        return head;
+    }
+
+    private void addRecent(Head head) {
+        recent.put(head.key, head);
+        if (recent.size() >= recentMax) {
             older = recent;
             recent = new HashMap<>();
         }
