@@ -1,11 +1,9 @@
 package io.ridgeline.server;
 
-import io.quarkus.test.junit.TestProfile;
-import io.ridgeline.client.StreamPage;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quarkus.test.common.QuarkusTestResource;
 import io.quarkus.test.junit.QuarkusTest;
+import io.quarkus.test.junit.TestProfile;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.EventData;
@@ -16,6 +14,7 @@ import io.ridgeline.client.Read;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.StreamPage;
 import io.ridgeline.client.Subscription;
 import io.ridgeline.client.SubscriptionBuilder;
 import io.ridgeline.client.Tag;
@@ -132,7 +131,9 @@ class FilteredReadsTest {
         client.trim(key + "/c1-0").partitionKey(key).keepLast(5).send();
         client.append(key + "/gone").partitionKey(key).event("T0", "{}").send();
         client.trim(key + "/gone").partitionKey(key).keepLast(0).send();
-        assertThat(client.streams(key + "/g", "", 10).streams()).map(StreamPage.Summary::events).containsExactly(0L);
+        assertThat(client.streams(key + "/g", "", 10).streams())
+                .map(StreamPage.Summary::events)
+                .containsExactly(0L);
         AppendResult last = randomAppend().send();
         List<RecordedEvent> visible = all(client.read(partition).from(start));
 

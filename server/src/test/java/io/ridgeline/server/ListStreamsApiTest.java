@@ -84,14 +84,13 @@ class ListStreamsApiTest {
             String name = names.get(i * 7 % names.size());
             client.append(name).partitionKey(i % 2 == 0 ? "k" : name).event(event(i)).send();
         }
-        
+
         for (int limit : List.of(7, 60)) {
             assertThat(pages(limit))
                     .flatMap(StreamPage::streams)
                     .map(StreamPage.Summary::stream)
                     .isEqualTo(names);
         }
-        
 
         List<StreamPage.Summary> scanned = new ArrayList<>();
         for (String token = "0:0"; !token.isEmpty(); ) {
