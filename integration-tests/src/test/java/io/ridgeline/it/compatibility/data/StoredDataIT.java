@@ -11,9 +11,11 @@ import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.PartitionReport;
 import io.ridgeline.client.Query;
+import io.ridgeline.client.Read;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.StreamPage;
 import io.ridgeline.client.Tag;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -97,6 +100,47 @@ class StoredDataIT {
                 .isNotEmpty()
                 .containsExactlyElementsOf(
                         lines(all.stream().filter(event -> event.tags().contains(tea)).toList()));
+        checkSearchesOverAllKeys(client, all);
+        assertThat(listStreams(client)).containsAll(streams.keySet()).doesNotHaveDuplicates();
+    }
+
+    private static void checkSearchesOverAllKeys(RidgelineClient client, List<RecordedEvent> all) {
+        for (int i = 0; i < all.size(); i += all.size() / 8 + 1) {
+            RecordedEvent picked = all.get(i);
+            checkSearch(
+                    client.read(Source.all()).type(picked.type()),
+                    all,
+                    event -> event.type().equals(picked.type()));
+            checkSearch(
+                    client.read(Source.all()).streamPrefix(picked.stream()),
+                    all,
+                    event -> event.stream().startsWith(picked.stream()));
+        }
+        Tag tea = new Tag("item", "tea-1");
+        checkSearch(
+                client.read(Source.all()).tag(tea.key(), tea.value()),
+                all,
+                event -> event.tags().contains(tea));
+    }
+
+    private static void checkSearch(
+            Read read, List<RecordedEvent> all, Predicate<RecordedEvent> matches) {
+        try (Stream<RecordedEvent> found = read.stream()) {
+            assertThat(found.map(EventLines::of).sorted().toList())
+                    .isEqualTo(all.stream().filter(matches).map(EventLines::of).sorted().toList());
+        }
+    }
+
+    /// {@return the name and the partition key of each stream}
+    private static List<List<String>> listStreams(RidgelineClient client) {
+        List<List<String>> names = new ArrayList<>();
+        String token = "";
+        do {
+            StreamPage page = client.streams("", token, 50);
+            page.streams().forEach(each -> names.add(List.of(each.stream(), each.partitionKey())));
+            token = page.nextPageToken();
+        } while (!token.isEmpty());
+        return names;
     }
 
     private static void checkCheckpoints(StoredCluster stored, RidgelineClient client) {
