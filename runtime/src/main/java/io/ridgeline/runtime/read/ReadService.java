@@ -42,6 +42,10 @@ public final class ReadService implements AutoCloseable {
     private final ReadIndexes readIndexes;
     private final UnreadResponses unreadResponses;
     private final ExecutorService executor;
+
+    /// A pool of their own, so that long reads do not delay short ones.
+    private final ExecutorService shortReadExecutor;
+
     private final ShortReadsCall.Threads shortReadThreads;
     private final ScheduledExecutorService timer;
     private final Map<SubscribeCall, SubscriberProgress> subscriptions = new ConcurrentHashMap<>();
@@ -67,9 +71,13 @@ public final class ReadService implements AutoCloseable {
                 Executors.newFixedThreadPool(
                         settings.threads(),
                         Thread.ofPlatform().daemon().name("ridgeline-read-", 0).factory());
+        shortReadExecutor =
+                Executors.newFixedThreadPool(
+                        settings.threads(),
+                        Thread.ofPlatform().daemon().name("ridgeline-short-read-", 0).factory());
         shortReadThreads =
                 new ShortReadsCall.Threads(
-                        executor,
+                        shortReadExecutor,
                         settings.threads(),
                         this::isStorageLocal,
                         new InlineReadPolicy(),
@@ -257,13 +265,19 @@ public final class ReadService implements AutoCloseable {
         stop();
         timer.shutdownNow();
         executor.shutdown();
+        shortReadExecutor.shutdown();
+        awaitEnd(executor);
+        awaitEnd(shortReadExecutor);
+    }
+
+    private static void awaitEnd(ExecutorService pool) {
         try {
-            if (!executor.awaitTermination(1, TimeUnit.SECONDS)) {
-                executor.shutdownNow();
+            if (!pool.awaitTermination(1, TimeUnit.SECONDS)) {
+                pool.shutdownNow();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            executor.shutdownNow();
+            pool.shutdownNow();
         }
     }
 

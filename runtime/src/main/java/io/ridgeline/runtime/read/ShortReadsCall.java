@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A `ShortReads` call: a queue of reads, served as fast as the client takes their results.
 ///
-/// The connection's thread serves the queue itself while [InlineReadPolicy] admits it, with many
-/// results in one message. Otherwise, and after a read has waited, threads of the pool take one
-/// read each. The lock of the call guards its state and its sends, and is never held during a read.
+/// The connection's thread answers a few reads itself, while [InlineReadPolicy] finds them fast.
+/// Threads of the pool take longer queues, slow reads, and those that have waited. Fast reads share
+/// a response; slow ones are sent one by one. The lock of the call guards its state and its sends,
+/// and is never held during a read.
 final class ShortReadsCall extends ServerCall.Listener<byte[]> {
     private static final int REQUEST_BYTES_MAX = 256 << 10;
 
@@ -43,7 +44,17 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
 
     /// The size at which a response is sent, so that the client handles it while the next one is
     /// written.
-    private static final int RESPONSE_BYTES = 96 << 10;
+    private static final int RESPONSE_BYTES = 48 << 10;
+
+    private static final int RESPONSE_READS_MAX = 64;
+
+    /// With more reads, the connection's thread would keep appends and responses waiting, and other
+    /// processors idle.
+    private static final int INLINE_READS_MAX = 8;
+
+    /// The size of the responses that may wait for the connection. Without some, the pool would
+    /// pause after each one.
+    private static final int UNREAD_BYTES_MAX = 256 << 10;
 
     /// The threads that serve the reads of all calls.
     ///
@@ -158,22 +169,39 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
 
     /// Serves the queue, on the connection's thread.
     private void serve() {
-        if (threads.isStorageLocal().getAsBoolean()) {
-            Response response = new Response();
-            for (Task task = takeInline(); task != null; task = takeInline()) {
-                response.add(task);
-                if (response.out.length() >= RESPONSE_BYTES) {
-                    send(response);
-                    response = new Response();
+        if (areReadsFast() && hasFewReads()) {
+            for (int i = 0; i < INLINE_READS_MAX && areReadsFast(); i++) {
+                if (!respond()) {
+                    break;
                 }
             }
-            send(response);
         }
         startWorkers();
     }
 
-    private @Nullable Task takeInline() {
-        return threads.policy().admits() ? take() : null;
+    private boolean areReadsFast() {
+        return threads.policy().admits() && threads.isStorageLocal().getAsBoolean();
+    }
+
+    private synchronized boolean hasFewReads() {
+        return workers == 0 && runnable.size() <= INLINE_READS_MAX;
+    }
+
+    /// Runs the reads for one response, and sends it.
+    ///
+    /// @return false if no read could run
+    private boolean respond() {
+        Task task = take();
+        if (task == null) {
+            return false;
+        }
+        Response response = new Response();
+        while (task != null) {
+            response.add(task);
+            task = !response.isFull() && areReadsFast() ? take() : null;
+        }
+        send(response);
+        return true;
     }
 
     /// {@return the next read; null if there is none, or the client must first take results}
@@ -185,13 +213,13 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
         if (closed) {
             return false;
         }
-        if (!call.isReady()) {
+        if (call.isReady()) {
+            unreadBytes = 0;
+            unread.onRead();
+        } else {
             unread.onUnread(unreadBytes + unansweredBytes);
-            return false;
         }
-        unreadBytes = 0;
-        unread.onRead();
-        return !runnable.isEmpty() && unread.maySend();
+        return unreadBytes < UNREAD_BYTES_MAX && !runnable.isEmpty() && unread.maySend();
     }
 
     private synchronized void startWorkers() {
@@ -214,14 +242,9 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
         }
     }
 
-    /// Serves one read, so that other calls get the thread in between.
+    /// Sends one response, so that other calls get the thread in between.
     private void work() {
-        Task task = take();
-        if (task != null) {
-            Response response = new Response();
-            response.add(task);
-            send(response);
-        }
+        respond();
         synchronized (this) {
             workers--;
             startWorkers();
@@ -289,6 +312,10 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
         private final ProtoOutput out = ThreadLocalOutput.take();
         private int reads;
         private long requestBytes;
+
+        boolean isFull() {
+            return out.length() >= RESPONSE_BYTES || reads >= RESPONSE_READS_MAX;
+        }
 
         void add(Task task) {
             long startedAt = threads.nanoTime().getAsLong();

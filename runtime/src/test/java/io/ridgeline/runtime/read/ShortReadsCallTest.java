@@ -230,6 +230,18 @@ class ShortReadsCallTest {
     }
 
     @Test
+    void manyReadsGoToThePoolAndShareResponsesThere() {
+        send(Collections.nCopies(100, "1"));
+        assertThat(responses).isEmpty();
+
+        runPool();
+
+        assertThat(responses)
+                .extracting(ShortReadsResponse::getResultsCount)
+                .containsExactly(64, 36);
+    }
+
+    @Test
     void readsOfARemoteStorageRunSideBySideOnThePool() {
         isStorageLocal = false;
 
@@ -248,12 +260,13 @@ class ShortReadsCallTest {
         assertThat(results()).hasSize(1);
 
         Collections.nCopies(10, 50_000_000L).forEach(policy::onRead);
-        send(Collections.nCopies(100, "1"));
+        send("1");
         assertThat(results()).hasSize(1);
 
+        send(Collections.nCopies(100, "1"));
         runPool();
         send("1");
-        assertThat(results()).hasSize(102);
+        assertThat(results()).hasSize(103);
     }
 
     @Test
@@ -263,12 +276,13 @@ class ShortReadsCallTest {
         send(Collections.nCopies(50, "60000"));
         runPool();
 
-        assertThat(results()).hasSize(2);
-        assertThat(memory.usedBytes()).isGreaterThan(120_000);
+        assertThat(results()).hasSize(5);
+        assertThat(memory.usedBytes()).isGreaterThan(300_000);
 
         clientReads = true;
         isReady = true;
         reads.onReady();
+        runPool();
         assertThat(results()).hasSize(50);
         assertThat(memory.usedBytes()).isZero();
     }
@@ -290,19 +304,19 @@ class ShortReadsCallTest {
     @Test
     void aCancelledCallFreesItsMemoryAndDropsItsReads() {
         clientReads = false;
-        send("wait 1", "60000", "60000", "1");
+        send("wait 1", "60000", "60000", "60000", "60000", "60000", "1");
 
         reads.onCancel();
         waiting.forEach(Runnable::run);
         runPool();
-
-        assertThat(results()).hasSize(2);
+        assertThat(results()).hasSize(5);
         assertThat(memory.usedBytes()).isZero();
     }
 
     @Test
     void tooManyUnansweredReadsPauseTheRequests() {
         send(Collections.nCopies(1_000, "wait 1"));
+        runPool();
         assertThat(requested).isEqualTo(2);
         send("wait 1");
         assertThat(requested).isEqualTo(2);
