@@ -447,8 +447,8 @@ public interface RidgelineConfig {
 
     /// Reads and subscriptions.
     interface Reads {
-        /// The number of threads for reads, 1 to 256. `auto` is one for each processor, from 2 to
-        /// 16.
+        /// The number of threads for long reads and subscriptions, and again for short reads; 1 to
+        /// 256. `auto` is one for each processor, from 2 to 16.
         @WithDefault("auto")
         String threads();
 
