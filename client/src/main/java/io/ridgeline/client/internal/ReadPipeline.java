@@ -89,8 +89,7 @@ final class ReadPipeline {
             return call;
         }
         if (call != null) {
-            call.flush();
-            call.call.halfClose();
+            call.retire();
         }
         // The call outlives the gRPC context of whatever the loop is running.
         Context before = Context.ROOT.attach();
@@ -110,6 +109,10 @@ final class ReadPipeline {
         private final ClientCall<List<byte[]>, List<ShortReadResults.Result>> call;
         private final Map<Long, PendingRead> unanswered = new HashMap<>();
         private List<byte[]> unsent = new ArrayList<>();
+
+        /// gRPC throws if a cancelled call is used. Reads that are added meanwhile fail with the
+        /// others.
+        private volatile boolean isClosed;
 
         SharedCall(@Nullable String token) {
             this.token = token;
@@ -139,10 +142,18 @@ final class ReadPipeline {
         }
 
         void flush() {
-            if (!unsent.isEmpty()) {
+            if (!unsent.isEmpty() && !isClosed) {
                 List<byte[]> message = unsent;
                 unsent = new ArrayList<>();
                 call.sendMessage(message);
+            }
+        }
+
+        /// Lets the call end once it has answered its reads.
+        void retire() {
+            flush();
+            if (!isClosed) {
+                call.halfClose();
             }
         }
 
@@ -167,6 +178,7 @@ final class ReadPipeline {
         /// Always later, since a call can fail while it is started, before its reads are added.
         @Override
         public void onClose(Status status, Metadata trailers) {
+            isClosed = true;
             try {
                 loop.execute(() -> onEnded(status, trailers));
             } catch (RejectedExecutionException e) {

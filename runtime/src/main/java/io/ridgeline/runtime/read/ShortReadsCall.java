@@ -244,10 +244,13 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
 
     /// Sends one response, so that other calls get the thread in between.
     private void work() {
-        respond();
-        synchronized (this) {
-            workers--;
-            startWorkers();
+        try {
+            respond();
+        } finally {
+            synchronized (this) {
+                workers--;
+                startWorkers();
+            }
         }
     }
 

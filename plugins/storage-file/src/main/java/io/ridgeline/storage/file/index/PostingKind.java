@@ -1,7 +1,5 @@
 package io.ridgeline.storage.file.index;
 
-import io.ridgeline.spi.storage.support.FilterTerm;
-
 /// An index that maps keys, hashed by [Hashes], to entries. In memory it is part of a [MemTable];
 /// in a sorted run it has its own file, a [PostingTable].
 ///
@@ -19,7 +17,7 @@ enum PostingKind {
     /// version is the log index.
     TERMS("terms", true),
 
-    /// The entries with a [FilterTerm], under any partition key. The version is the log index. In
+    /// The entries with a `FilterTerm`, under any partition key. The version is the log index. In
     /// memory, these keys are in the [LogTail], where they cost an append no lookup.
     FILTERS("filters", true);
 
