@@ -1,6 +1,5 @@
 package io.ridgeline.client;
 
-import io.ridgeline.client.internal.Failure;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -67,10 +66,6 @@ final class AggregateCache<S> {
     /// {@return the exception for a wait that was interrupted} Keeps the thread's interrupt status.
     static RidgelineException interrupted() {
         Thread.currentThread().interrupt();
-        return RidgelineException.of(
-                Failure.of(
-                        ErrorCode.CANCELLED,
-                        Outcome.NOTHING_HAPPENED,
-                        "interrupted while waiting"));
+        return RidgelineException.of(RidgelineClient.INTERRUPTED);
     }
 }

@@ -90,6 +90,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// All queues are limited: see [Builder#inFlightBytesMax]. A single thread does all network work.
 public final class RidgelineClient implements AutoCloseable {
+    /// The failure of a wait that was interrupted.
+    static final Failure INTERRUPTED =
+            Failure.of(ErrorCode.CANCELLED, Outcome.NOTHING_HAPPENED, "interrupted while waiting");
+
     /// The bytes that a connection may buffer for reads and subscriptions.
     private static final int FLOW_CONTROL_BYTES = 4 * 1024 * 1024;
 
@@ -395,12 +399,7 @@ public final class RidgelineClient implements AutoCloseable {
     }
 
     static <T> T await(CompletableFuture<T> result) {
-        return RidgelineException.await(
-                result,
-                Failure.of(
-                        ErrorCode.CANCELLED,
-                        Outcome.NOTHING_HAPPENED,
-                        "interrupted while waiting"));
+        return RidgelineException.await(result, INTERRUPTED);
     }
 
     AppendQueue appends() {

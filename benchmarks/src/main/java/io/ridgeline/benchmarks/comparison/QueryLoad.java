@@ -11,8 +11,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/// 16 writers in one partition key, who take turns at appending plainly, and at reading a query
-/// before each append and appending with its condition.
+/// Runs 16 writers on one partition key. Rounds alternate between plain appends and conditional
+/// appends, each of which reads its query first.
 final class QueryLoad {
     private static final int WRITERS = 16;
     private static final int WARM_UP_ROUNDS = 10;

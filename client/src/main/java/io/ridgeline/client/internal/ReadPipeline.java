@@ -91,7 +91,7 @@ final class ReadPipeline {
         if (call != null) {
             call.retire();
         }
-        // The call outlives the gRPC context of whatever the loop is running.
+        // Use the root context, so that cancelling the current one does not end the shared call.
         Context before = Context.ROOT.attach();
         try {
             call = new SharedCall(token);

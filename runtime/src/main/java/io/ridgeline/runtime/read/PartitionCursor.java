@@ -18,7 +18,7 @@ import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
-import io.ridgeline.spi.storage.StreamPage;
+import io.ridgeline.spi.storage.StreamEntries;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -254,7 +254,7 @@ final class PartitionCursor {
             return readEntries(
                     reader.stream(key, next, direction, lastIndex, bytesMax), trimmed, sink);
         }
-        StreamPage page = reader.streamPage(key, next, lastIndex, bytesMax);
+        StreamEntries page = reader.streamPage(key, next, lastIndex, bytesMax);
         if (!readEntries(page.entries(), trimmed, sink)) {
             return false;
         }

@@ -11,7 +11,7 @@ import io.ridgeline.spi.event.Events;
 /// Runs a [Reading] for a `ShortReads` call, and cuts it off once it turns out to be long.
 final class ShortReading {
     /// The maximum size of the events of a result, apart from their names and tags.
-    static final int RESULT_BYTES_MAX = 64 << 10;
+    private static final int RESULT_BYTES_MAX = 64 << 10;
 
     /// A stream takes two steps. Each further one reads another page of the storage.
     private static final int STEPS_MAX = 6;

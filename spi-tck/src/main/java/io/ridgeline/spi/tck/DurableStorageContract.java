@@ -17,7 +17,7 @@ import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException.Kind;
-import io.ridgeline.spi.storage.StreamPage;
+import io.ridgeline.spi.storage.StreamEntries;
 import io.ridgeline.spi.storage.VerificationReport;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -551,7 +551,7 @@ public abstract class DurableStorageContract extends EventStorageContract {
             assertThat(log.reader().entries(1, 1000, 1 << 30)).hasSize(1000);
             assertThat(log.reader().entries(1002, 3000, 1 << 30)).hasSize(1999);
             StreamKey stream = new StreamKey("s0", "s0");
-            StreamPage before = log.reader().streamPage(stream, 0, Long.MAX_VALUE, 1 << 30);
+            StreamEntries before = log.reader().streamPage(stream, 0, Long.MAX_VALUE, 1 << 30);
             assertThat(before.entries()).hasSize(100);
             assertThat(before.isLast()).isFalse();
             assertThat(

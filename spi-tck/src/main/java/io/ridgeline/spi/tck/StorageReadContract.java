@@ -10,7 +10,7 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
-import io.ridgeline.spi.storage.StreamPage;
+import io.ridgeline.spi.storage.StreamEntries;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -151,7 +151,7 @@ public abstract sealed class StorageReadContract extends StorageLogContract
                                 .toList();
                 for (int bytesMax : List.of(2_000, 5_000, Integer.MAX_VALUE)) {
                     List<Entry> found = new ArrayList<>();
-                    StreamPage page;
+                    StreamEntries page;
                     do {
                         page = log.reader().streamPage(stream, found.size(), lastIndex, bytesMax);
                         assertThat(page.isLast() || !page.entries().isEmpty())

@@ -78,9 +78,9 @@ public interface LogReader {
     ///
     /// @param lastIndex the last index, inclusive
     /// @param bytesMax as for [#entries]
-    default StreamPage streamPage(StreamKey stream, long version, long lastIndex, int bytesMax) {
+    default StreamEntries streamPage(StreamKey stream, long version, long lastIndex, int bytesMax) {
         List<Entry> entries = stream(stream, version, Direction.FORWARD, lastIndex, bytesMax);
-        return new StreamPage(entries, entries.isEmpty());
+        return new StreamEntries(entries, entries.isEmpty());
     }
 
     /// Finds the event with an id under a partition key.

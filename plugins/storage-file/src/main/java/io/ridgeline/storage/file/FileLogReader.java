@@ -12,7 +12,7 @@ import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.storage.StorageException;
-import io.ridgeline.spi.storage.StreamPage;
+import io.ridgeline.spi.storage.StreamEntries;
 import io.ridgeline.spi.storage.support.KnownDamage;
 import io.ridgeline.spi.storage.support.SearchPlan;
 import io.ridgeline.storage.file.index.DamagedIndexException;
@@ -177,7 +177,7 @@ final class FileLogReader implements LogReader {
     }
 
     @Override
-    public StreamPage streamPage(StreamKey stream, long version, long lastIndex, int bytesMax) {
+    public StreamEntries streamPage(StreamKey stream, long version, long lastIndex, int bytesMax) {
         return query(() -> streams.readForward(stream, version, lastIndex, bytesMax));
     }
 

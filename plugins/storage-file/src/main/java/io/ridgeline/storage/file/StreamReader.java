@@ -5,7 +5,7 @@ import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.StorageException;
-import io.ridgeline.spi.storage.StreamPage;
+import io.ridgeline.spi.storage.StreamEntries;
 import io.ridgeline.storage.file.index.EntryLocations;
 import io.ridgeline.storage.file.index.PartitionIndex;
 import io.ridgeline.storage.file.index.Postings;
@@ -35,7 +35,7 @@ final class StreamReader {
         this.reader = reader;
     }
 
-    StreamPage readForward(StreamKey stream, long version, long lastIndex, int bytesMax) {
+    StreamEntries readForward(StreamKey stream, long version, long lastIndex, int bytesMax) {
         Page page = new Page(stream, lastIndex, bytesMax);
         long after = Math.max(version, 0) - 1;
         if (version > 0) {
@@ -55,11 +55,11 @@ final class StreamReader {
                 break;
             }
             if (postings.count() < max || postings.index(postings.count() - 1) > lastIndex) {
-                return new StreamPage(page.entries, true);
+                return new StreamEntries(page.entries, true);
             }
             after = postings.version(postings.count() - 1);
         }
-        return new StreamPage(page.entries, false);
+        return new StreamEntries(page.entries, false);
     }
 
     List<Entry> readBackward(StreamKey stream, long version, long lastIndex, int bytesMax) {

@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// A property of events for which an index has one posting list in each log, whatever their
-/// partition keys are.
+/// An event property that filters select by. An index has one posting list for each term and log,
+/// across all partition keys.
 ///
 /// This type may grow in later releases. Index a term by its [#hash], or give a `switch` over it a
 /// `default` branch.

@@ -9,7 +9,7 @@ import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.storage.StorageException;
-import io.ridgeline.spi.storage.StreamPage;
+import io.ridgeline.spi.storage.StreamEntries;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,7 +86,7 @@ public final class GuardedLogReader implements LogReader {
     }
 
     @Override
-    public StreamPage streamPage(StreamKey stream, long version, long lastIndex, int bytesMax) {
+    public StreamEntries streamPage(StreamKey stream, long version, long lastIndex, int bytesMax) {
         return query(() -> reader.streamPage(stream, version, lastIndex, bytesMax));
     }
 

@@ -1,5 +1,6 @@
 package io.ridgeline.storage.file.index;
 
+import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.codec.Varints;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -39,8 +40,7 @@ final class NewStreams {
     private static byte[] join(List<byte[]> texts) {
         int length = 0;
         for (byte[] text : texts) {
-            int lengthBits = Integer.SIZE - Integer.numberOfLeadingZeros(text.length | 1);
-            length += Math.ceilDiv(lengthBits, 7) + text.length;
+            length += ByteWriter.varintBytes(text.length) + text.length;
         }
         ByteBuffer out = ByteBuffer.allocate(length);
         for (byte[] text : texts) {

@@ -4,7 +4,8 @@ package io.ridgeline.storage.file.index;
 /// in a sorted run it has its own file, a [PostingTable].
 ///
 /// To add an index, add a constant, visit its keys in [PartitionIndex#forEachKey], and add a query
-/// like [PartitionIndex#findStream]. All other code loops over the constants.
+/// like [PartitionIndex#findStream]. All other code loops over the constants, except for
+/// [#FILTERS], whose keys are collected, flushed and verified separately.
 
 enum PostingKind {
     /// The entries with an event id.

@@ -7,4 +7,4 @@ import java.util.List;
 /// @param entries as from [LogReader#stream]
 /// @param isLast true if the stream has no later events up to the last index of the query. False is
 ///   always a correct answer for a page with entries
-public record StreamPage(List<Entry> entries, boolean isLast) {}
+public record StreamEntries(List<Entry> entries, boolean isLast) {}
