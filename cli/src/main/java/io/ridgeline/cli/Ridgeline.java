@@ -14,41 +14,42 @@ import picocli.CommandLine.Spec;
         name = "ridgeline",
         description = "An event store. 'ridgeline COMMAND --help' explains a command.",
         synopsisSubcommandLabel = "COMMAND",
-        versionProvider = Version.class,
-        subcommands = {
-            ServerCommands.Start.class,
-            ServerCommands.Dev.class,
-            AppendCommand.class,
-            ImportCommand.class,
-            ReadCommand.class,
-            GetCommand.class,
-            StreamsCommand.class,
-            SubscribeCommand.class,
-            TrimCommand.class,
-            SchemaCommand.class,
-            StatusCommand.class,
-            HealthCommand.class,
-            SubscribersCommand.class,
-            TransactionCommand.class,
-            AuditCommand.class,
-            DiagnosticsCommand.class,
-            LayoutCommand.class,
-            NodeCommand.class,
-            BalanceCommand.class,
-            PartitionCommand.class,
-            EventCommand.class,
-            UpgradeCommand.class,
-            BackupCommand.class,
-            RestoreCommand.class,
-            BenchCommand.class,
-            ServerCommands.Config.class,
-            ServerCommands.Providers.class,
-            ServerCommands.Storage.class,
-            ServerCommands.Identity.class,
-            ServerCommands.Cluster.class,
-            UserCommand.class,
-        })
+        versionProvider = Version.class)
 public final class Ridgeline implements Runnable {
+    private static final List<Class<?>> COMMANDS =
+            List.of(
+                    ServerCommands.Start.class,
+                    ServerCommands.Dev.class,
+                    AppendCommand.class,
+                    ImportCommand.class,
+                    ReadCommand.class,
+                    GetCommand.class,
+                    StreamsCommand.class,
+                    SubscribeCommand.class,
+                    TrimCommand.class,
+                    SchemaCommand.class,
+                    StatusCommand.class,
+                    HealthCommand.class,
+                    SubscribersCommand.class,
+                    TransactionCommand.class,
+                    AuditCommand.class,
+                    DiagnosticsCommand.class,
+                    LayoutCommand.class,
+                    NodeCommand.class,
+                    BalanceCommand.class,
+                    PartitionCommand.class,
+                    EventCommand.class,
+                    UpgradeCommand.class,
+                    BackupCommand.class,
+                    RestoreCommand.class,
+                    BenchCommand.class,
+                    ServerCommands.Config.class,
+                    ServerCommands.Providers.class,
+                    ServerCommands.Storage.class,
+                    ServerCommands.Identity.class,
+                    ServerCommands.Cluster.class,
+                    UserCommand.class);
+
     @Spec CommandSpec spec;
     @Mixin CommonOptions common;
 
@@ -96,8 +97,26 @@ public final class Ridgeline implements Runnable {
 
     /// {@return the tree of all commands}
     public static CommandLine commandLine(Terminal terminal) {
+        return commandLine(terminal, COMMANDS);
+    }
+
+    private static CommandLine commandLine(Terminal terminal, List<Class<?>> commands) {
+        CommandLine line = new CommandLine(new Ridgeline(terminal));
+        commands.forEach(line::addSubcommand);
         // `@FILE` is the data of an event, not a file with arguments.
-        return new CommandLine(new Ridgeline(terminal)).setExpandAtFiles(false);
+        return line.setExpandAtFiles(false);
+    }
+
+    /// {@return the command that the first argument names, or else all commands} Inspecting all of
+    /// them takes longer than most commands run.
+    private static List<Class<?>> commandsFor(String... arguments) {
+        for (Class<?> command : COMMANDS) {
+            if (arguments.length > 0
+                    && command.getAnnotation(Command.class).name().equals(arguments[0])) {
+                return List.of(command);
+            }
+        }
+        return COMMANDS;
     }
 
     /// Runs a command.
@@ -108,7 +127,7 @@ public final class Ridgeline implements Runnable {
         ErrorReporter errors = new ErrorReporter(terminal, json);
         terminal.reportAsJson(json);
         CommandLine line =
-                commandLine(terminal)
+                commandLine(terminal, commandsFor(arguments))
                         .setUsageHelpAutoWidth(false)
                         .setOut(
                                 new java.io.PrintWriter(
