@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.StatusRuntimeException;
 import io.restassured.RestAssured;
+import io.restassured.response.Response;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.events.StoredEvents;
 import io.ridgeline.it.process.Cli;
@@ -21,7 +22,9 @@ import io.ridgeline.storage.postgres.TestDatabase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -89,19 +92,39 @@ class PostgresIT {
             assertThat(new Cli(folder, postgres.port()).lines("streams"))
                     .extracting(stream -> stream.get("events").asInt())
                     .containsExactlyInAnyOrder(8, 7, 7, 7, 7, 7, 7);
-            requireVisibleToSql(
+            Map<String, String> own =
                     TestDatabase.with(
                             admin,
                             "url",
-                            "jdbc:postgresql://%s/ridgeline".formatted(database.address())));
-            RestAssured.get(
-                            "http://127.0.0.1:%d/q/health/well"
-                                    .formatted(postgres.managementPort()))
-                    .then()
-                    .statusCode(200)
-                    .body("checks.find { it.name == 'PostgreSQL' }.data.node", equalTo("n1"));
+                            "jdbc:postgresql://%s/ridgeline".formatted(database.address()));
+            requireVisibleToSql(own);
+            Response health = wellness(postgres);
+            assertThat(health.statusCode()).as(health.asString()).isEqualTo(200);
+            health.then().body("checks.find { it.name == 'PostgreSQL' }.data.node", equalTo("n1"));
+            requireReportOfBlockedQueries(postgres, own);
             assertThat(postgres.terminate().exit()).isZero();
         }
+    }
+
+    private static Response wellness(Node node) {
+        return RestAssured.get(
+                "http://127.0.0.1:%d/q/health/well".formatted(node.managementPort()));
+    }
+
+    private static void requireReportOfBlockedQueries(Node node, Map<String, String> admin)
+            throws SQLException {
+        try (Connection blocker = TestDatabase.connect(admin);
+                Statement statement = blocker.createStatement()) {
+            blocker.setAutoCommit(false);
+            statement.execute("LOCK TABLE ridgeline.owner");
+            wellness(node)
+                    .then()
+                    .statusCode(503)
+                    .body(
+                            "checks.find { it.name == 'PostgreSQL' }.data.error",
+                            equalTo("Read timed out"));
+        }
+        wellness(node).then().body("checks.find { it.name == 'PostgreSQL' }.status", equalTo("UP"));
     }
 
     private static String block(String header) {
@@ -161,13 +184,7 @@ class PostgresIT {
             Awaitility.await("the health check finds the standby")
                     .atMost(Duration.ofMinutes(1))
                     .until(
-                            () ->
-                                    RestAssured.get(
-                                                    "http://127.0.0.1:%d/q/health/well"
-                                                            .formatted(
-                                                                    cluster.node(1)
-                                                                            .managementPort()))
-                                            .asString(),
+                            () -> wellness(cluster.node(1)).asString(),
                             health -> health.contains("the server is a standby"));
             servers.redirectProxy();
             awaitAppend(cluster.node(1), 1);

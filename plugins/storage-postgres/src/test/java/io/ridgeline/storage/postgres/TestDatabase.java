@@ -213,7 +213,8 @@ public final class TestDatabase implements AutoCloseable {
         return changed;
     }
 
-    static Connection connect(Map<String, String> settings) throws SQLException {
+    /// {@return a connection to the schema of a storage}
+    public static Connection connect(Map<String, String> settings) throws SQLException {
         return DriverManager.getConnection(
                 settings.get("url") + "?currentSchema=" + settings.get("schema"),
                 settings.get("username"),

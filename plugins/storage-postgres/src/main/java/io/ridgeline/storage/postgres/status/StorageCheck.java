@@ -7,13 +7,15 @@ import jakarta.inject.Singleton;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
+import org.hibernate.Session;
+import org.postgresql.jdbc.PgConnection;
 
 /// Shows whether the database answers and takes writes, and which node uses the schema.
 @Singleton
 @Wellness
 @LookupIfProperty(name = "ridgeline.storage.type", stringValue = "postgres")
 final class StorageCheck implements HealthCheck {
-    private static final int TIMEOUT_SECONDS = 5;
+    private static final int ANSWER_MILLIS_MAX = 5_000;
 
     StorageCheck() {}
 
@@ -21,12 +23,30 @@ final class StorageCheck implements HealthCheck {
     public HealthCheckResponse call() {
         HealthCheckResponseBuilder response = HealthCheckResponse.named("PostgreSQL");
         try {
-            return QuarkusTransaction.requiringNew()
-                    .timeout(TIMEOUT_SECONDS)
-                    .call(() -> describe(response));
+            return QuarkusTransaction.requiringNew().call(() -> describeInTime(response));
         } catch (RuntimeException e) {
             return response.down().withData("error", firstLine(e)).build();
         }
+    }
+
+    /// Limits the wait for each answer of the database. A limit on the transaction would include
+    /// the start of Hibernate at the first check, which takes seconds on a busy machine.
+    private static HealthCheckResponse describeInTime(HealthCheckResponseBuilder response) {
+        return Owner.getEntityManager()
+                .unwrap(Session.class)
+                .doReturningWork(pooled -> {
+                    // The pool would reset a changed timeout to none at all.
+                    PgConnection connection = pooled.unwrap(PgConnection.class);
+                    int usual = connection.getNetworkTimeout();
+                    connection.setNetworkTimeout(Runnable::run, ANSWER_MILLIS_MAX);
+                    try {
+                        return describe(response);
+                    } finally {
+                        if (!connection.isClosed()) {
+                            connection.setNetworkTimeout(Runnable::run, usual);
+                        }
+                    }
+                });
     }
 
     private static HealthCheckResponse describe(HealthCheckResponseBuilder response) {
