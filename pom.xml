@@ -65,7 +65,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- JaCoCo prepends its agent here; Surefire and Failsafe read it late. -->
     <argLine/>
-    <!-- Most nodes of tests end before the optimizing compiler pays off. -->
+    <!-- Most tests and their nodes end before the optimizing compiler pays off. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- The tags of the tests that do not run. -Pci and -Plong add those with their name. -->
     <test.excluded>ci,long</test.excluded>
@@ -381,7 +381,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>@{argLine} ${test.jvm} -XX:+UseSerialGC</argLine>
+            <argLine>@{argLine} ${test.jvm} ${test.jit} -XX:+UseSerialGC</argLine>
             <excludedGroups>${test.excluded.unit}</excludedGroups>
             <includes>
               <include>**/*Test.java</include>
@@ -395,7 +395,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>@{argLine} ${test.jvm}</argLine>
+            <argLine>@{argLine} ${test.jvm} ${test.jit} -XX:+UseSerialGC</argLine>
             <excludedGroups>${test.excluded}</excludedGroups>
           </configuration>
           <executions>
@@ -562,6 +562,7 @@
       <properties>
         <test.excluded.unit/>
         <test.timeout>7d</test.timeout>
+        <test.jit/>
       </properties>
     </profile>
     <!-- Creates the release that users download. -Dquick leaves it out, unless -Pdist is given, too. -->

@@ -11,6 +11,11 @@
   <artifactId>ridgeline-simulation</artifactId>
   <name>Ridgeline :: simulation</name>
 
+  <properties>
+    <!-- These tests compute for long enough to gain from the optimizing compiler. -->
+    <test.jit/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ridgeline</groupId>

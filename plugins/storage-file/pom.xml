@@ -11,6 +11,11 @@
   <artifactId>ridgeline-storage-file</artifactId>
   <name>Ridgeline :: plugins/storage-file</name>
 
+  <properties>
+    <!-- These tests compute for long enough to gain from the optimizing compiler. -->
+    <test.jit/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ridgeline</groupId>
