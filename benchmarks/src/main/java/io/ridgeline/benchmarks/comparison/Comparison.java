@@ -49,7 +49,7 @@ public final class Comparison implements Callable<Integer> {
                     "--writes",
                     List.of("--seconds", "--warm-up", "--previous"),
                     "--searches",
-                    List.of(),
+                    List.of("--in-postgres"),
                     "--commands",
                     List.of("--nodes"),
                     "--targets",
@@ -163,6 +163,11 @@ public final class Comparison implements Callable<Integer> {
             description = "Only measure searches in 1 and 10 million events. Prints a table.")
     boolean withSearches;
 
+    @Option(
+            names = "--in-postgres",
+            description = "For --searches: the nodes store their events in PostgreSQL.")
+    boolean inPostgres;
+
     private final Map<String, String> ratios = new LinkedHashMap<>();
 
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -182,6 +187,9 @@ public final class Comparison implements Callable<Integer> {
         if (growth.stream().anyMatch(millions -> millions < 1)) {
             throw new ParameterException(spec.commandLine(), "--growth takes numbers from 1");
         }
+        if (inPostgres && !withSearches) {
+            throw new ParameterException(spec.commandLine(), "--in-postgres needs --searches");
+        }
         boolean isUsual =
                 MODES.keySet().stream()
                         .noneMatch(spec.commandLine().getParseResult()::hasMatchedOption);
@@ -192,7 +200,7 @@ public final class Comparison implements Callable<Integer> {
             }
         }
         if (withSearches || withTargets) {
-            inNewFolder((_, folder) -> System.out.println(new SearchTable(root, folder).measure()));
+            inNewFolder(this::measureSearches);
         }
         if (onlyWrites || withTargets) {
             inNewFolder((_, folder) ->
@@ -252,6 +260,15 @@ public final class Comparison implements Callable<Integer> {
                 }
             }
         });
+    }
+
+    private void measureSearches(List<Contender> contenders, Path folder) throws IOException {
+        PostgreSql database = null;
+        if (inPostgres) {
+            database = new PostgreSql(folder, false, seconds);
+            contenders.add(database);
+        }
+        System.out.println(new SearchTable(root, folder, database).measure());
     }
 
     private void compareWithBaseline(List<Contender> contenders, Path folder) throws IOException {

@@ -34,7 +34,9 @@ final class RidgelineCluster implements RatedContender {
     /// Starts the nodes and waits until they are ready.
     ///
     /// @param root the root directory of the project
-    RidgelineCluster(Path root, Path folder, int nodes, int seconds, int warmUpSeconds)
+    /// @param options further options of the nodes
+    RidgelineCluster(
+            Path root, Path folder, int nodes, int seconds, int warmUpSeconds, String... options)
             throws IOException {
         this.script = root.resolve("ridgeline").toString();
         this.folder = folder;
@@ -49,6 +51,7 @@ final class RidgelineCluster implements RatedContender {
             command.addAll(List.of("dev", "--nodes", Integer.toString(nodes), "--data", data));
             command.addAll(List.of("--base-port", "0"));
         }
+        command.addAll(List.of(options));
         command.add("--json");
         Path output = folder.resolve("nodes");
         process = Processes.start(command, output);

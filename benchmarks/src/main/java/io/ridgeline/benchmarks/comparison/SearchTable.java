@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Measures searches with ten hits among one million events, and among ten million. Each store is a
 /// node of its own, and they take turns, so that warm-up and other load affect both alike.
@@ -50,11 +51,14 @@ final class SearchTable {
 
     private final Path root;
     private final Path folder;
+    private final @Nullable PostgreSql database;
 
     /// @param root the root directory of the project
     /// @param folder receives about 1 GB of data until the table is done
-    SearchTable(Path root, Path folder) {
+    /// @param database the server that stores the events; null for files
+    SearchTable(Path root, Path folder, @Nullable PostgreSql database) {
         this.root = root;
+        this.database = database;
         this.folder = folder.resolve("searches");
     }
 
@@ -92,7 +96,19 @@ final class SearchTable {
     }
 
     private RidgelineCluster start(String name) throws IOException {
-        return new RidgelineCluster(root, Files.createDirectories(folder.resolve(name)), 1, 0, 0);
+        Path own = Files.createDirectories(folder.resolve(name));
+        return database == null
+                ? new RidgelineCluster(root, own, 1, 0, 0)
+                : new RidgelineCluster(
+                        root,
+                        own,
+                        1,
+                        0,
+                        0,
+                        "-Dridgeline.storage.type=postgres",
+                        "-Dridgeline.storage.postgres.url=" + database.jdbcUrl(),
+                        "-Dridgeline.storage.postgres.username=postgres",
+                        "-Dridgeline.storage.postgres.schema=" + name);
     }
 
     private static RidgelineClient connect(RidgelineCluster node) {
