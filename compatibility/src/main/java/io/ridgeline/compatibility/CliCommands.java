@@ -31,10 +31,21 @@ final class CliCommands {
 
     /// {@return the commands of the CLI on the class path}
     static CliCommands load() throws ReflectiveOperationException {
-        Constructor<Ridgeline> constructor = Ridgeline.class.getDeclaredConstructor(Terminal.class);
-        constructor.setAccessible(true);
-        return new CliCommands(
-                new CommandLine(constructor.newInstance((Object) null)).getCommandSpec());
+        CommandLine line;
+        try {
+            line =
+                    (CommandLine)
+                            Ridgeline.class
+                                    .getMethod("commandLine", Terminal.class)
+                                    .invoke(null, (Object) null);
+        } catch (NoSuchMethodException e) {
+            // Releases without this method list their commands in an annotation.
+            Constructor<Ridgeline> constructor =
+                    Ridgeline.class.getDeclaredConstructor(Terminal.class);
+            constructor.setAccessible(true);
+            line = new CommandLine(constructor.newInstance((Object) null));
+        }
+        return new CliCommands(line.getCommandSpec());
     }
 
     /// {@return the commands that do something, without groups and the commands of the server}
