@@ -279,8 +279,13 @@ class ClusterIT {
         }
     }
 
+    /// The timeout of an append includes its wait behind earlier ones, and large events are slow
+    /// without the optimizing compiler.
     private static RidgelineClient client(Node node) {
-        return RidgelineClient.connect("127.0.0.1:" + node.port());
+        return RidgelineClient.builder()
+                .servers("127.0.0.1:" + node.port())
+                .timeout(PATIENCE)
+                .build();
     }
 
     private static int partitionOf(LocalCluster cluster, String stream) {
