@@ -165,7 +165,7 @@ public final class Comparison implements Callable<Integer> {
 
     @Option(
             names = "--in-postgres",
-            description = "For --searches: the nodes store their events in PostgreSQL.")
+            description = "For --searches: the nodes use PostgreSQL, with a tenth of the events.")
     boolean inPostgres;
 
     private final Map<String, String> ratios = new LinkedHashMap<>();

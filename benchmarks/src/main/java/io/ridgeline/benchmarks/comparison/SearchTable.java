@@ -18,11 +18,16 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Measures searches with ten hits among one million events, and among ten million. Each store is a
-/// node of its own, and they take turns, so that warm-up and other load affect both alike.
+/// Measures searches with ten hits in one store, and in another with ten times the events. Each
+/// store is a node of its own, and they take turns, so that warm-up and other load affect both
+/// alike.
 final class SearchTable {
     private static final int SMALL_EVENTS = 1_000_000;
-    private static final int LARGE_EVENTS = 10_000_000;
+
+    /// PostgreSQL loads events about ten times slower.
+    private static final int SMALL_EVENTS_IN_POSTGRES = 100_000;
+
+    private static final int GROWTH = 10;
     private static final int EVENTS_PER_STREAM = 10;
     private static final int HITS = 10;
     private static final int WARM_UP_TURNS = 600;
@@ -70,15 +75,17 @@ final class SearchTable {
                 RidgelineCluster largeNode = start("large");
                 RidgelineClient small = connect(smallNode);
                 RidgelineClient large = connect(largeNode)) {
-            fill(large, LARGE_EVENTS);
-            fill(small, SMALL_EVENTS);
+            int events = database == null ? SMALL_EVENTS : SMALL_EVENTS_IN_POSTGRES;
+            fill(large, GROWTH * events);
+            fill(small, events);
             SEARCHES.forEach(search -> medianMillis(search, small, large, WARM_UP_TURNS));
             StringBuilder table =
                     new StringBuilder(
                             """
-                            | ten hits | among 1 million events | among 10 million | ratio |
+                            | ten hits | among %,d events | among %,d | ratio |
                             | --- | --- | --- | --- |
-                            """);
+                            """
+                                    .formatted(events, GROWTH * events));
             for (Search search : SEARCHES) {
                 double[] millis = medianMillis(search, small, large, TURNS);
                 table.append(
