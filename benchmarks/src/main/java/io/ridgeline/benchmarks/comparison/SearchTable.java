@@ -7,6 +7,7 @@ import io.ridgeline.client.Read;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.StreamPage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ final class SearchTable {
                     // Their names lie between those of other streams.
                     new Search(
                             "list of streams, by prefix",
-                            client -> client.streams("orders-5x", "", 100).streams().size()),
+                            client -> countStreams(client, "orders-5x")),
                     new Search("events of a type", client -> count(all(client).type("Refunded"))),
                     new Search(
                             "events with a tag",
@@ -154,6 +155,18 @@ final class SearchTable {
 
     private static Read all(RidgelineClient client) {
         return client.read(Source.all());
+    }
+
+    /// A slow node ends a page early.
+    private static long countStreams(RidgelineClient client, String prefix) {
+        long count = 0;
+        String token = "";
+        do {
+            StreamPage page = client.streams(prefix, token, 100);
+            count += page.streams().size();
+            token = page.nextPageToken();
+        } while (!token.isEmpty());
+        return count;
     }
 
     private static long count(Read read) {
