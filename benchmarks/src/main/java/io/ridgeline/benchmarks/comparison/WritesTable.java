@@ -50,7 +50,6 @@ final class WritesTable {
     String measure() throws IOException {
         rows.append("| three nodes | Ridgeline | compared with | ratio | target |\n");
         rows.append("| --- | --- | --- | --- | --- |\n");
-        warmUpClient();
         try (RidgelineCluster cluster = start(root, "current");
                 AppendLoad load = new AppendLoad(cluster)) {
             compareStart(load);
@@ -70,14 +69,6 @@ final class WritesTable {
         Processes.run(List.of("env", "RIDGELINE_CACHES=wait", script, "--version"));
         return new RidgelineCluster(
                 checkout, Files.createDirectory(folder.resolve(name)), NODES, turnSeconds, 0);
-    }
-
-    /// Otherwise the compiler of this process would slow down the start of the measured nodes.
-    private void warmUpClient() throws IOException {
-        try (RidgelineCluster cluster = start(root, "warm-up");
-                AppendLoad load = new AppendLoad(cluster)) {
-            load.append(MANY_CALLERS, step.multipliedBy(3));
-        }
     }
 
     /// {@return the results of the steps}
