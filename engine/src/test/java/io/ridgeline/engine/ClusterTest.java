@@ -5,8 +5,20 @@ import static io.ridgeline.engine.TestCluster.MILLI;
 import static io.ridgeline.engine.TestCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.engine.AppendResult.Appended;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.AppendResult.Appended;
+import io.ridgeline.engine.request.Certainty;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.settings.AdaptationPolicy;
+import io.ridgeline.engine.settings.Limits;
+import io.ridgeline.engine.settings.ShardSettings;
+import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -446,7 +458,7 @@ class ClusterTest {
                 .shard()
                 .onCommand(
                         new AdminCommand.ChangeQuorum(
-                                cluster.partitions.getFirst(), 3, 2, results::add),
+                                cluster.partitions.getFirst(), 3, 2, false, results::add),
                         cluster.now);
         cluster.node("a").turn();
         cluster.run(SECOND);
@@ -523,6 +535,7 @@ class ClusterTest {
                                                 cluster.partitions.getFirst(),
                                                 1 + random.nextInt(count),
                                                 1 + random.nextInt(count),
+                                                false,
                                                 result -> {});
                         node.shard.onCommand(command, cluster.now);
                         node.turn();

@@ -3,6 +3,7 @@ package io.ridgeline.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.engine.log.RestoredVote;
+import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.quorum.Quorum;

@@ -1,7 +1,10 @@
 package io.ridgeline.engine;
 
+import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.message.FrameReader;
 import io.ridgeline.engine.message.Message;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.transport.Lane;

@@ -4,6 +4,9 @@ import static io.ridgeline.engine.TestCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.engine.TestCluster.Node;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.quorum.Quorum;
 import java.time.Instant;

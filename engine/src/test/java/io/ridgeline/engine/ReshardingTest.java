@@ -4,6 +4,16 @@ import static io.ridgeline.engine.TestCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.engine.TestCluster.Node;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.lineage.Lineage;
+import io.ridgeline.engine.lineage.SlotSet;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.PartitionPosition;
+import io.ridgeline.engine.request.QueryCondition;
+import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Query;

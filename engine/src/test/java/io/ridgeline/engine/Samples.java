@@ -1,5 +1,6 @@
 package io.ridgeline.engine;
 
+import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.Transaction;

@@ -1,5 +1,12 @@
 package io.ridgeline.engine;
 
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.settings.AdaptationPolicy;
+import io.ridgeline.engine.settings.Limits;
+import io.ridgeline.engine.settings.ShardSettings;
+import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;

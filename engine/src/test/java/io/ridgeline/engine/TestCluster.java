@@ -2,7 +2,21 @@ package io.ridgeline.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.context.Ports;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.settings.AdaptationPolicy;
+import io.ridgeline.engine.settings.Limits;
+import io.ridgeline.engine.settings.ShardSettings;
+import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;

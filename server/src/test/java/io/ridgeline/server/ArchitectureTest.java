@@ -80,7 +80,12 @@ class ArchitectureTest {
                     "log",
                     "query",
                     "context",
-                    "message");
+                    "message",
+                    "command",
+                    "request",
+                    "state",
+                    "lineage",
+                    "settings");
 
     @ArchTest static final ArchRule eachPackageOfTheEngineUsesOnlyThoseBelowIt = engineLayers();
 

@@ -1,12 +1,11 @@
 package io.ridgeline.engine.context;
 
-import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.Limits;
-import io.ridgeline.engine.Lineage;
-import io.ridgeline.engine.ShardSettings;
-import io.ridgeline.engine.Timings;
+import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.message.Message;
+import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.settings.Limits;
+import io.ridgeline.engine.settings.ShardSettings;
+import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.transport.Lane;

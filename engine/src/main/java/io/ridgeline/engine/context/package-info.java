@@ -1,4 +1,5 @@
-/// The interfaces through which the parts of a replica reach the shard that runs them.
+/// The surroundings of the engine: the ports to the runtime, the events that it reports, and the
+/// services of a shard for its replicas.
 @NullMarked
 package io.ridgeline.engine.context;
 

@@ -1,6 +1,6 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.TransactionAttempt;
+import io.ridgeline.engine.request.TransactionAttempt;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

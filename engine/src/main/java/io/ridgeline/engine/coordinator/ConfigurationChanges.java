@@ -1,16 +1,17 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.AdaptationPolicy;
-import io.ridgeline.engine.AdminCommand;
-import io.ridgeline.engine.CommandResult;
-import io.ridgeline.engine.EngineEvent;
 import io.ridgeline.engine.Protocol;
-import io.ridgeline.engine.SkippedEvent;
-import io.ridgeline.engine.SkippedEvents;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.command.CommandResult.Refused.Kind;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.settings.AdaptationPolicy;
+import io.ridgeline.engine.state.SkippedEvent;
+import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -77,7 +78,8 @@ public final class ConfigurationChanges {
         if (hasSpace(next.encode())) {
             append(next, reply, event);
         } else if (reply != null) {
-            reply.accept(new CommandResult.Refused("the disk is full; free some space"));
+            reply.accept(
+                    new CommandResult.Refused(Kind.DISK_FULL, "the disk is full; free some space"));
         }
     }
 
@@ -102,7 +104,7 @@ public final class ConfigurationChanges {
     /// Changes the quorums for an operator.
     public void onQuorum(AdminCommand.ChangeQuorum command) {
         if (!isAllowed()) {
-            command.reply().accept(new CommandResult.Refused(BUSY));
+            command.reply().accept(new CommandResult.Refused(Kind.BUSY, BUSY));
             return;
         }
         Configuration latest = log.memberships().latest();
@@ -110,7 +112,10 @@ public final class ConfigurationChanges {
         try {
             quorum = new Quorum(latest.members().size(), command.write(), command.takeover());
         } catch (IllegalArgumentException e) {
-            command.reply().accept(new CommandResult.Refused(String.valueOf(e.getMessage())));
+            command.reply()
+                    .accept(
+                            new CommandResult.Refused(
+                                    Kind.INVALID, String.valueOf(e.getMessage())));
             return;
         }
         if (quorum.equals(latest.quorum())) {
@@ -123,8 +128,13 @@ public final class ConfigurationChanges {
             command.reply()
                     .accept(
                             new CommandResult.Refused(
+                                    Kind.WRONG_STATE,
                                     "only %d replicas are in service; return the others first"
                                             .formatted(inService)));
+            return;
+        }
+        if (command.dryRun()) {
+            command.reply().accept(new CommandResult.Done());
             return;
         }
         append(
@@ -138,7 +148,7 @@ public final class ConfigurationChanges {
         Configuration latest = log.memberships().latest();
         String refusal = refusal(command, latest);
         if (!refusal.isEmpty()) {
-            command.reply().accept(new CommandResult.Refused(refusal));
+            command.reply().accept(new CommandResult.Refused(Kind.BUSY, refusal));
             return;
         } else if (latest.skipped().get(command.sequence()) != null) {
             command.reply().accept(new CommandResult.Done());
@@ -149,6 +159,7 @@ public final class ConfigurationChanges {
             command.reply()
                     .accept(
                             new CommandResult.Refused(
+                                    Kind.CATCHING_UP,
                                     "the event cannot be read on this node, which is being repaired"));
             return;
         }
@@ -211,7 +222,7 @@ public final class ConfigurationChanges {
         if (isAllowed()) {
             propose(next, reply, new EngineEvent.LogVersionRaised(context.partition(), version));
         } else if (reply != null) {
-            reply.accept(new CommandResult.Refused(BUSY));
+            reply.accept(new CommandResult.Refused(Kind.BUSY, BUSY));
         }
     }
 

@@ -1,18 +1,18 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.AdaptationPolicy;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.Origin;
-import io.ridgeline.engine.PartitionEnd;
 import io.ridgeline.engine.Protocol;
-import io.ridgeline.engine.SkippedEvents;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
+import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.EndEntry;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
+import io.ridgeline.engine.settings.AdaptationPolicy;
+import io.ridgeline.engine.state.Origin;
+import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.quorum.Quorum;

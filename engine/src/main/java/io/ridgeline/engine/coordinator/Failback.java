@@ -1,10 +1,10 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.PartitionStatus.Degradation;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.EpochStart.Reason;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.state.PartitionStatus.Degradation;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,8 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.AdminCommand;
-import io.ridgeline.engine.CommandResult;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.command.CommandResult.Refused.Kind;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
@@ -65,6 +66,7 @@ public final class LogVersionUpgrade {
             command.reply()
                     .accept(
                             new CommandResult.Refused(
+                                    Kind.REPLICAS_UNAVAILABLE,
                                     "not all members speak version %d: %s; upgrade or start them"
                                             .formatted(newest(), blocking)));
         }

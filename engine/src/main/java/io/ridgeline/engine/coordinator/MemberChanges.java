@@ -1,12 +1,12 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.AdaptationPolicy;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.PartitionStatus.Degradation;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.settings.AdaptationPolicy;
+import io.ridgeline.engine.state.PartitionStatus.Degradation;
 import io.ridgeline.spi.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.KeyLock;
-import io.ridgeline.engine.TransactionAttempt;
-import io.ridgeline.engine.TransactionStep;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.LocksEntry;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.KeyLock;
+import io.ridgeline.engine.request.TransactionAttempt;
+import io.ridgeline.engine.request.TransactionStep;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;

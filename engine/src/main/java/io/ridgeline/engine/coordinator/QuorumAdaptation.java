@@ -1,13 +1,13 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.AdaptationPolicy;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.QuorumInUse;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.settings.AdaptationPolicy;
+import io.ridgeline.engine.state.QuorumInUse;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.quorum.Quorum;
 import java.util.ArrayList;

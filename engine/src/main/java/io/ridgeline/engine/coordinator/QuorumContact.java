@@ -1,10 +1,10 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.AdaptationPolicy;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.spi.NodeId;
 import java.util.UUID;
 import java.util.function.Function;

@@ -1,6 +1,6 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.ByteBudget;
+import io.ridgeline.engine.context.ByteBudget;
 import io.ridgeline.spi.storage.Entry;
 import java.util.ArrayList;
 import java.util.List;

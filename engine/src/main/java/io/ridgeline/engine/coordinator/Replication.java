@@ -1,10 +1,7 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.ByteBudget;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.Limits;
-import io.ridgeline.engine.PartitionStatus.Degradation;
-import io.ridgeline.engine.Timings;
+import io.ridgeline.engine.context.ByteBudget;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.NodeMap;
 import io.ridgeline.engine.context.ReplicaContext;
@@ -16,6 +13,9 @@ import io.ridgeline.engine.message.FromCoordinator.RemovalConsent;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateRefusal;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
+import io.ridgeline.engine.settings.Limits;
+import io.ridgeline.engine.settings.Timings;
+import io.ridgeline.engine.state.PartitionStatus.Degradation;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.storage.Entry;

@@ -1,14 +1,15 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.AdminCommand;
-import io.ridgeline.engine.CommandResult;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.Origin;
 import io.ridgeline.engine.Protocol;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.command.CommandResult.Refused.Kind;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.IdCheck;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.state.Origin;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
@@ -200,6 +201,7 @@ public final class Restore {
         command.reply()
                 .accept(
                         new CommandResult.Refused(
+                                Kind.WRONG_STATE,
                                 "partition " + context.partition() + " " + state));
     }
 

@@ -1,14 +1,14 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.Limits;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.IdCheck;
 import io.ridgeline.engine.log.Memberships;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;

@@ -1,17 +1,18 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.AdaptationPolicy;
-import io.ridgeline.engine.AdminCommand.ChangeReplica;
-import io.ridgeline.engine.AdminCommand.ChangeReplica.Action;
-import io.ridgeline.engine.CommandResult;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.PartitionStatus.Degradation;
 import io.ridgeline.engine.Protocol;
+import io.ridgeline.engine.command.AdminCommand.ChangeReplica;
+import io.ridgeline.engine.command.AdminCommand.ChangeReplica.Action;
+import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.command.CommandResult.Refused.Kind;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.log.Suspension;
+import io.ridgeline.engine.settings.AdaptationPolicy;
+import io.ridgeline.engine.state.PartitionStatus.Degradation;
 import io.ridgeline.spi.NodeId;
 import java.util.UUID;
 
@@ -47,7 +48,7 @@ public final class Suspensions {
         Configuration next = changed(latest, command);
         String refusal = refusal(latest, next, command);
         if (!refusal.isEmpty()) {
-            command.reply().accept(new CommandResult.Refused(refusal));
+            command.reply().accept(new CommandResult.Refused(Kind.BUSY, refusal));
         } else if (command.dryRun() || next.equals(latest)) {
             command.reply().accept(new CommandResult.Done());
         } else if (command.action() != Action.RETURN && command.node().equals(context.self())) {

@@ -1,12 +1,13 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.CommandResult;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.EngineEvent.Transfer.Step;
-import io.ridgeline.engine.ExecuteTransaction;
+import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.command.CommandResult.Refused.Kind;
+import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.context.EngineEvent.Transfer.Step;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.FromCoordinator.TransferConsent;
+import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.transport.Lane;
 import java.util.ArrayList;
@@ -100,7 +101,7 @@ public final class Transfer {
         }
         if (nowNanos >= endsAt) {
             record(to, Step.RESUMED);
-            answer(new CommandResult.Refused(to + " did not take over in time"));
+            answer(new CommandResult.Refused(Kind.TIMED_OUT, to + " did not take over in time"));
             target = null;
             return takeHeld();
         }

@@ -1,6 +1,6 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.ExecuteTransaction;
+import io.ridgeline.engine.request.ExecuteTransaction;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.ridgeline.engine.forward;
 
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.ReadIndexRequest;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.ReadIndexRequest;
 
 /// Executes requests of other nodes on this one.
 public interface RequestExecutor {

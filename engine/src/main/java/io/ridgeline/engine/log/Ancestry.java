@@ -1,11 +1,11 @@
 package io.ridgeline.engine.log;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.Fork;
-import io.ridgeline.engine.Lineage;
-import io.ridgeline.engine.PartitionPosition;
-import io.ridgeline.engine.QueryCondition;
-import io.ridgeline.engine.SlotSet;
+import io.ridgeline.engine.lineage.Lineage;
+import io.ridgeline.engine.lineage.SlotSet;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.PartitionPosition;
+import io.ridgeline.engine.request.QueryCondition;
+import io.ridgeline.engine.state.Fork;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.event.StreamKey;

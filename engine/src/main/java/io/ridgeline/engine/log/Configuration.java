@@ -1,10 +1,10 @@
 package io.ridgeline.engine.log;
 
-import io.ridgeline.engine.Fork;
-import io.ridgeline.engine.Origin;
 import io.ridgeline.engine.Protocol;
-import io.ridgeline.engine.SkippedEvent;
-import io.ridgeline.engine.SkippedEvents;
+import io.ridgeline.engine.state.Fork;
+import io.ridgeline.engine.state.Origin;
+import io.ridgeline.engine.state.SkippedEvent;
+import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;

@@ -1,6 +1,6 @@
 package io.ridgeline.engine.log;
 
-import io.ridgeline.engine.PartitionEnd;
+import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;

@@ -1,9 +1,9 @@
 package io.ridgeline.engine.log;
 
-import io.ridgeline.engine.AppendResult.Appended;
-import io.ridgeline.engine.AppendResult.EventIdConflict;
-import io.ridgeline.engine.AppendResult.EventIdConflict.Reason;
-import io.ridgeline.engine.StreamVersions;
+import io.ridgeline.engine.request.AppendResult.Appended;
+import io.ridgeline.engine.request.AppendResult.EventIdConflict;
+import io.ridgeline.engine.request.AppendResult.EventIdConflict.Reason;
+import io.ridgeline.engine.request.StreamVersions;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;

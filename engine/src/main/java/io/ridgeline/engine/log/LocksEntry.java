@@ -1,6 +1,6 @@
 package io.ridgeline.engine.log;
 
-import io.ridgeline.engine.TransactionAttempt;
+import io.ridgeline.engine.request.TransactionAttempt;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.event.Transaction;

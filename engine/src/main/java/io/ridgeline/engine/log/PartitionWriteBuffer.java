@@ -1,8 +1,8 @@
 package io.ridgeline.engine.log;
 
-import io.ridgeline.engine.ByteBudget;
-import io.ridgeline.engine.Limits;
+import io.ridgeline.engine.context.ByteBudget;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
+import io.ridgeline.engine.settings.Limits;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.ridgeline.engine.log;
 
-import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
-import io.ridgeline.engine.EngineEvent;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.message.SyncPurpose;
+import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.storage.Condition;
 import io.ridgeline.spi.storage.Condition.IndexRange;

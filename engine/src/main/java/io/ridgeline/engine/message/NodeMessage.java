@@ -1,9 +1,9 @@
 package io.ridgeline.engine.message;
 
-import io.ridgeline.engine.AppendCondition;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.ReadIndexResult;
-import io.ridgeline.engine.TransactionStep;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.request.TransactionStep;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.ProtocolVersions;
@@ -116,7 +116,7 @@ public sealed interface NodeMessage extends Message {
     /// Asks the coordinator of a partition up to which event a linearizable read must see.
     ///
     /// @param remainingNanos the time until the answer is due
-    /// @param partitionKey as in [io.ridgeline.engine.ReadIndexRequest.Level.Linearizable]
+    /// @param partitionKey as in [io.ridgeline.engine.request.ReadIndexRequest.Level.Linearizable]
     record ReadIndexForward(
             long requestId,
             PartitionId partition,

@@ -1,12 +1,5 @@
 package io.ridgeline.engine.message;
 
-import io.ridgeline.engine.AppendCondition;
-import io.ridgeline.engine.Expectation;
-import io.ridgeline.engine.PartitionPosition;
-import io.ridgeline.engine.QueryCondition;
-import io.ridgeline.engine.StreamCondition;
-import io.ridgeline.engine.TransactionAttempt;
-import io.ridgeline.engine.TransactionStep;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.ExecuteAnswer;
 import io.ridgeline.engine.message.NodeMessage.ExecuteForward;
@@ -15,6 +8,13 @@ import io.ridgeline.engine.message.NodeMessage.OutdatedIncarnation;
 import io.ridgeline.engine.message.NodeMessage.Phase;
 import io.ridgeline.engine.message.NodeMessage.ReadIndexAnswer;
 import io.ridgeline.engine.message.NodeMessage.ReadIndexForward;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.Expectation;
+import io.ridgeline.engine.request.PartitionPosition;
+import io.ridgeline.engine.request.QueryCondition;
+import io.ridgeline.engine.request.StreamCondition;
+import io.ridgeline.engine.request.TransactionAttempt;
+import io.ridgeline.engine.request.TransactionStep;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.ProtocolVersions;

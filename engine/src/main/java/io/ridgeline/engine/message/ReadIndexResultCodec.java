@@ -1,15 +1,15 @@
 package io.ridgeline.engine.message;
 
-import io.ridgeline.engine.ReadIndexResult;
-import io.ridgeline.engine.ReadIndexResult.Locked;
-import io.ridgeline.engine.ReadIndexResult.NotCoordinator;
-import io.ridgeline.engine.ReadIndexResult.OtherHistory;
-import io.ridgeline.engine.ReadIndexResult.Overloaded;
-import io.ridgeline.engine.ReadIndexResult.QuorumUnavailable;
-import io.ridgeline.engine.ReadIndexResult.Ready;
-import io.ridgeline.engine.ReadIndexResult.Stopped;
-import io.ridgeline.engine.ReadIndexResult.TimedOut;
-import io.ridgeline.engine.ReadIndexResult.UnknownPartition;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.request.ReadIndexResult.Locked;
+import io.ridgeline.engine.request.ReadIndexResult.NotCoordinator;
+import io.ridgeline.engine.request.ReadIndexResult.OtherHistory;
+import io.ridgeline.engine.request.ReadIndexResult.Overloaded;
+import io.ridgeline.engine.request.ReadIndexResult.QuorumUnavailable;
+import io.ridgeline.engine.request.ReadIndexResult.Ready;
+import io.ridgeline.engine.request.ReadIndexResult.Stopped;
+import io.ridgeline.engine.request.ReadIndexResult.TimedOut;
+import io.ridgeline.engine.request.ReadIndexResult.UnknownPartition;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;

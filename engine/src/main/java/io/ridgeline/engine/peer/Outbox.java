@@ -1,10 +1,10 @@
 package io.ridgeline.engine.peer;
 
-import io.ridgeline.engine.Ports;
-import io.ridgeline.engine.ShardSettings;
+import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.message.FrameWriter;
 import io.ridgeline.engine.message.Message;
 import io.ridgeline.engine.message.NodeMessage;
+import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.transport.Lane;
 import java.util.ArrayList;

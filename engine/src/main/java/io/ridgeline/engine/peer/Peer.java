@@ -1,12 +1,12 @@
 package io.ridgeline.engine.peer;
 
-import io.ridgeline.engine.Ports;
-import io.ridgeline.engine.ShardSettings;
+import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.message.Message;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.Heartbeat;
 import io.ridgeline.engine.message.NodeMessage.Phase;
 import io.ridgeline.engine.replica.PartitionReplica;
+import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.ProtocolVersions;

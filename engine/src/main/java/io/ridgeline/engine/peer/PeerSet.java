@@ -1,15 +1,15 @@
 package io.ridgeline.engine.peer;
 
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.Ports;
-import io.ridgeline.engine.ShardSettings;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.NodeMap;
+import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.message.Message;
 import io.ridgeline.engine.message.NodeMessage;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.Heartbeat;
 import io.ridgeline.engine.replica.PartitionReplica;
+import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;

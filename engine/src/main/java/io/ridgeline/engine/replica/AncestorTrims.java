@@ -1,9 +1,9 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
-import io.ridgeline.engine.ExecuteTransaction;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;

@@ -1,7 +1,6 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.EpochStart.Reason;
 import io.ridgeline.engine.log.Member;
@@ -14,6 +13,7 @@ import io.ridgeline.engine.message.SyncPurpose;
 import io.ridgeline.engine.message.Takeover.TakeoverPromise;
 import io.ridgeline.engine.message.Takeover.TakeoverRefusal;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.ProtocolVersions;

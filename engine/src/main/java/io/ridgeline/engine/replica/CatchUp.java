@@ -1,6 +1,6 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.EngineEvent;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;

@@ -1,13 +1,13 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.PartitionEnd;
-import io.ridgeline.engine.ShardSettings;
-import io.ridgeline.engine.TransactionAttempt;
-import io.ridgeline.engine.TransactionStep;
+import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.TransactionAttempt;
+import io.ridgeline.engine.request.TransactionStep;
+import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.storage.EventLocation;

@@ -1,18 +1,9 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.AdaptationPolicy;
-import io.ridgeline.engine.AdminCommand;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
-import io.ridgeline.engine.CommandResult;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.KeyLock;
-import io.ridgeline.engine.PartitionStatus.Degradation;
-import io.ridgeline.engine.ReadIndexRequest;
-import io.ridgeline.engine.ReadIndexResult;
-import io.ridgeline.engine.Role;
-import io.ridgeline.engine.TransactionStep;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.command.CommandResult.Refused.Kind;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.coordinator.ConfigurationChanges;
 import io.ridgeline.engine.coordinator.DeferredReplies;
 import io.ridgeline.engine.coordinator.EndEntryProposer;
@@ -41,6 +32,16 @@ import io.ridgeline.engine.message.ToCoordinator.ReplicateRefusal;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
 import io.ridgeline.engine.message.ToCoordinator.RoundAnswer;
 import io.ridgeline.engine.message.ToCoordinator.Superseded;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.KeyLock;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.request.TransactionStep;
+import io.ridgeline.engine.settings.AdaptationPolicy;
+import io.ridgeline.engine.state.PartitionStatus.Degradation;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.quorum.Quorum;
@@ -324,7 +325,9 @@ final class Coordinator extends RoleState {
     void onCommand(AdminCommand command) {
         if (log.memberships().isEmpty()) {
             command.reply()
-                    .accept(new CommandResult.Refused("the configuration is being repaired"));
+                    .accept(
+                            new CommandResult.Refused(
+                                    Kind.CATCHING_UP, "the configuration is being repaired"));
             return;
         }
         switch (command) {
@@ -349,15 +352,18 @@ final class Coordinator extends RoleState {
             command.reply()
                     .accept(
                             new CommandResult.Refused(
+                                    Kind.INVALID,
                                     command.target() + " is not a replica of the partition"));
         } else if (log.memberships().latest().suspension(command.target()) != null) {
             command.reply()
                     .accept(
                             new CommandResult.Refused(
+                                    Kind.WRONG_STATE,
                                     command.target()
                                             + " is out of service; choose another replica"));
         } else if (transfer.isActive()) {
-            command.reply().accept(new CommandResult.Refused("another transfer is under way"));
+            command.reply()
+                    .accept(new CommandResult.Refused(Kind.BUSY, "another transfer is under way"));
         } else {
             transfer.start(command.target(), command.forced(), true, command.reply());
             transfer.onProgress(replication.of(command.target()));

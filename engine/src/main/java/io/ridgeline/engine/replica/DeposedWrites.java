@@ -1,12 +1,12 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.ExecuteTransaction;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.coordinator.WriteQueue;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.request.ExecuteTransaction;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

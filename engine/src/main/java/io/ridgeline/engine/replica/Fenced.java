@@ -1,8 +1,8 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.ReadIndexRequest;
-import io.ridgeline.engine.ReadIndexResult;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.state.Role;
 
 /// A replica of a partition that was recovered without it (F3).
 ///

@@ -1,10 +1,9 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.AdminCommand;
-import io.ridgeline.engine.CommandResult;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.command.CommandResult.Refused.Kind;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.log.EpochStart.Reason;
 import io.ridgeline.engine.log.PartitionWriteBuffer;
 import io.ridgeline.engine.log.ReplicaLog.Applied;
@@ -23,6 +22,8 @@ import io.ridgeline.engine.message.Takeover.TakeoverPromise;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateRefusal;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
 import io.ridgeline.engine.message.ToCoordinator.RoundAnswer;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.storage.Entry;
@@ -474,7 +475,9 @@ final class Follower extends RoleState {
             super.onCommand(command);
         } else if (!log.isVoter() || !log.isIntact()) {
             command.reply()
-                    .accept(new CommandResult.Refused("the replica here may not coordinate"));
+                    .accept(
+                            new CommandResult.Refused(
+                                    Kind.CATCHING_UP, "the replica here may not coordinate"));
         } else {
             Candidate.start(replica, Reason.PLACED, 0);
             command.reply().accept(new CommandResult.Unknown("takeover begun"));

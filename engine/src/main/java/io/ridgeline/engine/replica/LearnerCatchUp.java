@@ -1,6 +1,6 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.EngineEvent;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.log.ReplicaLog.Applied;

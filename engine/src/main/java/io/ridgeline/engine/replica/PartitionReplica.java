@@ -1,22 +1,9 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.AdminCommand;
-import io.ridgeline.engine.AppendCondition;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
-import io.ridgeline.engine.CommandResult;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.KeyLock;
-import io.ridgeline.engine.PartitionStatus;
-import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
-import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.Placement;
-import io.ridgeline.engine.QueryCondition;
-import io.ridgeline.engine.ReadIndexRequest;
-import io.ridgeline.engine.ReadIndexRequest.Level;
-import io.ridgeline.engine.ReadIndexResult;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.command.CommandResult.Refused.Kind;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.coordinator.FailbackDelay;
 import io.ridgeline.engine.coordinator.Progress;
@@ -43,6 +30,20 @@ import io.ridgeline.engine.message.Takeover.TakeoverRequest;
 import io.ridgeline.engine.message.ToCoordinator;
 import io.ridgeline.engine.message.ToCoordinator.RemovalRequest;
 import io.ridgeline.engine.message.ToCoordinator.Superseded;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.KeyLock;
+import io.ridgeline.engine.request.QueryCondition;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexRequest.Level;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.state.PartitionStatus;
+import io.ridgeline.engine.state.PartitionStatus.ReplicaStatus;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.Placement;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -508,6 +509,7 @@ public final class PartitionReplica {
             command.reply()
                     .accept(
                             new CommandResult.Refused(
+                                    Kind.WRONG_STATE,
                                     isFenced()
                                             ? role.stopReason()
                                             : "the replica has stopped (%s); restart its node, or rebuild it"
@@ -520,12 +522,13 @@ public final class PartitionReplica {
     private CommandResult rejoin(AdminCommand.Rejoin command) {
         if (!isFenced()) {
             return new CommandResult.Refused(
-                    "the replica on this node is not fenced; see the status");
+                    Kind.WRONG_STATE, "the replica on this node is not fenced; see the status");
         } else if (!log.last().equals(command.expectedLast())) {
             return new CommandResult.Refused(
-                    "the log has changed since its export; export it again");
+                    Kind.WRONG_STATE, "the log has changed since its export; export it again");
         } else if (!leadership.isLed() && !log.isGivenUp()) {
             return new CommandResult.Refused(
+                    Kind.REPLICAS_UNAVAILABLE,
                     host.lineage().parentsOf(host.partition()).isEmpty()
                             ? "the recovered partition has no coordinator, so this may be its last copy; start the other replicas first"
                             : "the partition has no coordinator, so this may be its last copy; start the other replicas, let its parents rejoin, and repeat this once they have caught up");

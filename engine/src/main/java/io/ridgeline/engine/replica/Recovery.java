@@ -1,14 +1,15 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.AdminCommand;
-import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
-import io.ridgeline.engine.CommandResult;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.Fork;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.command.CommandResult.Refused.Kind;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.message.Takeover.PollRequest;
+import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.state.Fork;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.storage.Entry;
@@ -62,7 +63,7 @@ final class Recovery {
         String refusal =
                 command == null ? refusal(recover) : "another recovery is under way; try again";
         if (!refusal.isEmpty()) {
-            recover.reply().accept(new CommandResult.Refused(refusal));
+            recover.reply().accept(new CommandResult.Refused(Kind.BUSY, refusal));
             return;
         }
         command = recover;
@@ -107,6 +108,7 @@ final class Recovery {
                 && !replica.isFenced()) {
             answer(
                     new CommandResult.Refused(
+                            Kind.WRONG_STATE,
                             "the replicas on %s are enough for a takeover without loss; if they are too few for writes, set ridgeline.quorum.adapt=write"
                                     .formatted(answered.keySet())));
         } else if (nowNanos >= decideAt) {
@@ -131,7 +133,7 @@ final class Recovery {
     private void decide(AdminCommand.Recover recover) {
         String refusal = refusal(recover);
         if (!refusal.isEmpty()) {
-            answer(new CommandResult.Refused(refusal));
+            answer(new CommandResult.Refused(Kind.WRONG_STATE, refusal));
             return;
         }
 
@@ -148,7 +150,7 @@ final class Recovery {
                         .forking(new Member(host.self(), log.storageId()), fork)
                         .encode();
         if (host.clientBytesFree() < payload.remaining() + Entry.HEADER_BYTES) {
-            answer(new CommandResult.Refused("the disk is full; free some space"));
+            answer(new CommandResult.Refused(Kind.DISK_FULL, "the disk is full; free some space"));
         } else if (recover.dryRun()) {
             answer(new CommandResult.Done());
         } else {
@@ -197,7 +199,7 @@ final class Recovery {
         answer(
                 written != null
                         ? new CommandResult.Unknown(reason)
-                        : new CommandResult.Refused(reason));
+                        : new CommandResult.Refused(Kind.WRONG_STATE, reason));
     }
 
     private void answer(CommandResult result) {

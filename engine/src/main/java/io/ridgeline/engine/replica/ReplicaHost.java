@@ -1,10 +1,10 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.ByteBudget;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.ReadIndexRequest;
+import io.ridgeline.engine.context.ByteBudget;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;

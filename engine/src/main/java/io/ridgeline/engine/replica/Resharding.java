@@ -1,10 +1,9 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.Lineage;
-import io.ridgeline.engine.Ports;
+import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.coordinator.EndEntryProposer;
+import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.log.EndEntry;
 import io.ridgeline.engine.log.EpochStart.Reason;
 import io.ridgeline.engine.log.Member;
@@ -14,6 +13,7 @@ import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.Phase;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.message.Takeover.PollRequest;
+import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.StorageException;

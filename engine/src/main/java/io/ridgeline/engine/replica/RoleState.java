@@ -1,13 +1,7 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.AdminCommand;
-import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
-import io.ridgeline.engine.CommandResult;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.KeyLock;
-import io.ridgeline.engine.PartitionStatus.Degradation;
-import io.ridgeline.engine.ReadIndexRequest;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.coordinator.Progress;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.FromCoordinator;
@@ -18,6 +12,12 @@ import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.message.Takeover.TakeoverPromise;
 import io.ridgeline.engine.message.Takeover.TakeoverRefusal;
 import io.ridgeline.engine.message.ToCoordinator;
+import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.KeyLock;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.state.PartitionStatus.Degradation;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.ReadIndexRequest;
-import io.ridgeline.engine.ReadIndexResult;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.state.Role;
 
 /// A replica that no longer takes part: its disk has failed, an invariant was violated, or a newer
 /// incarnation of the node exists.

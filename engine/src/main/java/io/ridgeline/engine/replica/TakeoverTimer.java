@@ -1,13 +1,13 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.Timings;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.message.Takeover.PollHandover;
 import io.ridgeline.engine.message.Takeover.PollRequest;
+import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.storage.LogPosition;

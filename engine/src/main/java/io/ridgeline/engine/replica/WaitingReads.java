@@ -1,11 +1,11 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.Fork;
-import io.ridgeline.engine.ReadIndexRequest;
-import io.ridgeline.engine.ReadIndexRequest.Level.Session;
-import io.ridgeline.engine.ReadIndexResult;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexRequest.Level.Session;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.state.Fork;
 import io.ridgeline.spi.NodeId;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,8 +1,8 @@
 package io.ridgeline.engine.transaction;
 
-import io.ridgeline.engine.AppendCondition;
-import io.ridgeline.engine.TransactionAttempt;
-import io.ridgeline.engine.TransactionStep;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.TransactionAttempt;
+import io.ridgeline.engine.request.TransactionStep;
 import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.NewEvent;

@@ -1,12 +1,12 @@
 package io.ridgeline.engine.transaction;
 
-import io.ridgeline.engine.AppendCondition;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.KeyLock;
-import io.ridgeline.engine.TransactionAttempt;
-import io.ridgeline.engine.TransactionStep;
-import io.ridgeline.engine.TransactionStep.Kind;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.KeyLock;
+import io.ridgeline.engine.request.TransactionAttempt;
+import io.ridgeline.engine.request.TransactionStep;
+import io.ridgeline.engine.request.TransactionStep.Kind;
 import io.ridgeline.engine.transaction.MultiKeyTransaction.Part;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Transaction;

@@ -1,6 +1,6 @@
 package io.ridgeline.engine.transaction;
 
-import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.request.AppendResult;
 import java.util.Map;
 
 /// The result of a [MultiKeyTransaction].

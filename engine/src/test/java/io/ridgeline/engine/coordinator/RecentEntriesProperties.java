@@ -2,8 +2,8 @@ package io.ridgeline.engine.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.engine.ByteBudget;
 import io.ridgeline.engine.Samples;
+import io.ridgeline.engine.context.ByteBudget;
 import io.ridgeline.spi.storage.Entry;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.ridgeline.engine.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.engine.ExecuteTransaction;
 import io.ridgeline.engine.Samples;
+import io.ridgeline.engine.request.ExecuteTransaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.ridgeline.engine.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.engine.ByteBudget;
-import io.ridgeline.engine.Limits;
 import io.ridgeline.engine.Samples;
+import io.ridgeline.engine.context.ByteBudget;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.Header;
+import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.spi.storage.LogPosition;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

@@ -2,18 +2,18 @@ package io.ridgeline.engine.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.engine.AdaptationPolicy;
-import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.Limits;
-import io.ridgeline.engine.Lineage;
 import io.ridgeline.engine.MemoryBucket;
-import io.ridgeline.engine.Placement;
 import io.ridgeline.engine.Protocol;
-import io.ridgeline.engine.ShardSettings;
-import io.ridgeline.engine.Timings;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.ReplicaContext;
+import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.message.Message;
+import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.settings.AdaptationPolicy;
+import io.ridgeline.engine.settings.Limits;
+import io.ridgeline.engine.settings.ShardSettings;
+import io.ridgeline.engine.settings.Timings;
+import io.ridgeline.engine.state.Placement;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;

@@ -2,18 +2,18 @@ package io.ridgeline.engine.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.engine.AdaptationPolicy;
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.Limits;
-import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.Ports;
 import io.ridgeline.engine.Protocol;
-import io.ridgeline.engine.ShardSettings;
-import io.ridgeline.engine.Timings;
+import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.message.FrameReader;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.Header;
 import io.ridgeline.engine.message.Message;
+import io.ridgeline.engine.settings.AdaptationPolicy;
+import io.ridgeline.engine.settings.Limits;
+import io.ridgeline.engine.settings.ShardSettings;
+import io.ridgeline.engine.settings.Timings;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;

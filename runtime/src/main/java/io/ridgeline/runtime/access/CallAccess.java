@@ -1,9 +1,9 @@
 package io.ridgeline.runtime.access;
 
 import io.grpc.Context;
-import io.ridgeline.engine.AppendCondition;
-import io.ridgeline.engine.QueryCondition;
-import io.ridgeline.engine.StreamCondition;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.QueryCondition;
+import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.runtime.refusal.AccessRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;

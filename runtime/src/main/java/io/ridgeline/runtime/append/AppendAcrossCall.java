@@ -3,7 +3,7 @@ package io.ridgeline.runtime.append;
 import io.grpc.stub.StreamObserver;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.wire.MalformedProtoException;
-import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.transaction.MultiKeyTransaction;
 import io.ridgeline.engine.transaction.MultiKeyTransaction.Part;
 import io.ridgeline.engine.transaction.TransactionResult;

@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.append;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.ExecuteTransaction;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.runtime.shard.ShardInput;
 import io.ridgeline.runtime.shard.ShardLoop;

@@ -5,7 +5,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.wire.MalformedProtoException;
-import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.AppendRefusals;
 import io.ridgeline.runtime.refusal.Refusal;

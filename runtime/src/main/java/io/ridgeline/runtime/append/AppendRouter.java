@@ -2,9 +2,9 @@ package io.ridgeline.runtime.append;
 
 import io.grpc.ServerCall;
 import io.grpc.stub.StreamObserver;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.memory.MemoryShare;

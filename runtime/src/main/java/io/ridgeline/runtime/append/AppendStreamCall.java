@@ -4,7 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.ridgeline.api.wire.MalformedProtoException;
-import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.RequestLimiter;
 import io.ridgeline.runtime.call.TrackedCall;

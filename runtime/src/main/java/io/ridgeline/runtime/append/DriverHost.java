@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.append;
 
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.KeyLock;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.KeyLock;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.engine.transaction.MultiKeyTransaction;
 import io.ridgeline.engine.transaction.TransactionDriver;

@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.append;
 
-import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.remote.ForwardedAppend;
 import io.ridgeline.runtime.shard.Partition;

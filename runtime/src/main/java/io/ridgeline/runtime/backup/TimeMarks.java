@@ -4,7 +4,7 @@ import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.ListTimeMarksRequest;
 import io.ridgeline.api.v1.TimeMark;
 import io.ridgeline.api.v1.TimeMarkPage;
-import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;

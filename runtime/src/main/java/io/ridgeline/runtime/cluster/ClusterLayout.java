@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.cluster;
 
-import io.ridgeline.engine.Lineage;
+import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.ByteReader;

@@ -1,11 +1,11 @@
 package io.ridgeline.runtime.layout;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.Expectation;
-import io.ridgeline.engine.ReadIndexRequest;
-import io.ridgeline.engine.ReadIndexResult;
-import io.ridgeline.engine.StreamCondition;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.Expectation;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.refusal.AppendRefusals;
 import io.ridgeline.runtime.refusal.CommandRefusals;

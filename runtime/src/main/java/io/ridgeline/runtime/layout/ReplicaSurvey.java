@@ -1,8 +1,8 @@
 package io.ridgeline.runtime.layout;
 
-import io.ridgeline.engine.PartitionStatus;
-import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.state.PartitionStatus;
+import io.ridgeline.engine.state.PartitionStatus.ReplicaStatus;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.shard.EntrySizes;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoop;

@@ -4,9 +4,9 @@ import static io.ridgeline.runtime.layout.LayoutPlanner.refused;
 
 import io.ridgeline.api.v1.MergePartitions;
 import io.ridgeline.api.v1.SplitPartition;
-import io.ridgeline.engine.Lineage;
 import io.ridgeline.engine.Protocol;
-import io.ridgeline.engine.SlotSet;
+import io.ridgeline.engine.lineage.Lineage;
+import io.ridgeline.engine.lineage.SlotSet;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.cluster.ClusterRecord;
 import io.ridgeline.runtime.refusal.ReadRefusals;

@@ -1,11 +1,11 @@
 package io.ridgeline.runtime.node;
 
-import io.ridgeline.engine.AdaptationPolicy;
-import io.ridgeline.engine.Limits;
-import io.ridgeline.engine.MemoryShares;
 import io.ridgeline.engine.Protocol;
-import io.ridgeline.engine.ShardSettings;
-import io.ridgeline.engine.Timings;
+import io.ridgeline.engine.settings.AdaptationPolicy;
+import io.ridgeline.engine.settings.Limits;
+import io.ridgeline.engine.settings.MemoryShares;
+import io.ridgeline.engine.settings.ShardSettings;
+import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;

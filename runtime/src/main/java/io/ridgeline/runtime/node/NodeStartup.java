@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.node;
 
 import io.ridgeline.engine.Protocol;
-import io.ridgeline.engine.ShardSettings;
+import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.runtime.backup.TimeMarks;
 import io.ridgeline.runtime.cluster.ClockOffsets;

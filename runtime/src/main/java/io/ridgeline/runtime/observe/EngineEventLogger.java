@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.observe;
 
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.spi.PartitionId;
 import java.time.Duration;
 import java.util.ArrayList;

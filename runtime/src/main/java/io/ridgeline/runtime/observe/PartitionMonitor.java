@@ -2,12 +2,12 @@ package io.ridgeline.runtime.observe;
 
 import io.ridgeline.api.v1.PartitionDetails;
 import io.ridgeline.api.v1.ReplicaLag;
-import io.ridgeline.engine.PartitionEnd;
-import io.ridgeline.engine.PartitionStatus;
-import io.ridgeline.engine.PartitionStatus.Degradation;
-import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
-import io.ridgeline.engine.QuorumInUse;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.engine.state.PartitionStatus;
+import io.ridgeline.engine.state.PartitionStatus.Degradation;
+import io.ridgeline.engine.state.PartitionStatus.ReplicaStatus;
+import io.ridgeline.engine.state.QuorumInUse;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.shard.EntrySizes;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;

@@ -3,7 +3,7 @@ package io.ridgeline.runtime.observe;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.ridgeline.api.v1.TakeoverDetails;
-import io.ridgeline.engine.EngineEvent;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.log.EpochStart;
 import io.ridgeline.spi.PartitionId;
 import java.util.EnumMap;

@@ -2,7 +2,7 @@ package io.ridgeline.runtime.read;
 
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
-import io.ridgeline.engine.PartitionEnd;
+import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.runtime.read.StreamingCall.Step;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;

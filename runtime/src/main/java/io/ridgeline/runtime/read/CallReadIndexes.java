@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.read;
 
-import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.ReadIndexRequest.Level;
+import io.ridgeline.engine.request.ReadIndexRequest.Level;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;

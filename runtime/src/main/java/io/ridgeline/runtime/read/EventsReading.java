@@ -2,8 +2,8 @@ package io.ridgeline.runtime.read;
 
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.ReadResponse;
-import io.ridgeline.engine.PartitionEnd;
-import io.ridgeline.engine.query.ParentsFirstOrder;
+import io.ridgeline.engine.lineage.ParentsFirstOrder;
+import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.runtime.read.StreamingCall.Step;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;

@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.read;
 
-import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;

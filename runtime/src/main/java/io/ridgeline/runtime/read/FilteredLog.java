@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.read;
 
-import io.ridgeline.engine.SkippedEvent;
+import io.ridgeline.engine.state.SkippedEvent;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.storage.Condition;
 import io.ridgeline.spi.storage.Direction;

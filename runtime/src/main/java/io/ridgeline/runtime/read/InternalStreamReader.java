@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.read;
 
 import com.google.protobuf.ByteString;
-import io.ridgeline.engine.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;

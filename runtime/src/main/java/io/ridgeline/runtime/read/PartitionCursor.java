@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.read;
 
 import io.ridgeline.api.v1.PartitionPosition;
-import io.ridgeline.engine.PartitionEnd;
+import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.query.QueryCursor;
 import io.ridgeline.engine.query.TrimmedEvents;
 import io.ridgeline.runtime.access.CallAccess;

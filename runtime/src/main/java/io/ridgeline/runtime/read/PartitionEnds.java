@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.read;
 
 import io.ridgeline.api.v1.SubscribeFrame.PartitionEnded;
-import io.ridgeline.engine.PartitionEnd;
+import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.spi.PartitionId;
 
 /// Translates the end of a partition into the message of the API.

@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.read;
 
-import io.ridgeline.engine.SkippedEvents;
+import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.NewEvent;

@@ -1,8 +1,8 @@
 package io.ridgeline.runtime.read;
 
-import io.ridgeline.engine.PartitionEnd;
-import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.ReadIndexResult;
+import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.refusal.Refusal;
 import org.jspecify.annotations.Nullable;
 

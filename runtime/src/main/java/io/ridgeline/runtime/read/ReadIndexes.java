@@ -1,10 +1,10 @@
 package io.ridgeline.runtime.read;
 
-import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.ReadIndexRequest;
-import io.ridgeline.engine.ReadIndexRequest.Level;
-import io.ridgeline.engine.ReadIndexResult;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexRequest.Level;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.refusal.AppendRefusals;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.remote.Guards;

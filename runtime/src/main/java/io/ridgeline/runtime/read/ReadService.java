@@ -10,7 +10,7 @@ import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.ReportProgressRequest;
 import io.ridgeline.api.v1.ShortRead;
 import io.ridgeline.api.v1.SubscribeRequest;
-import io.ridgeline.engine.Lineage;
+import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.refusal.Refusal;

@@ -2,7 +2,7 @@ package io.ridgeline.runtime.read;
 
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
-import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;

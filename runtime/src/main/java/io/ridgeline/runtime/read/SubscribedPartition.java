@@ -1,8 +1,8 @@
 package io.ridgeline.runtime.read;
 
 import io.ridgeline.api.v1.PartitionPosition;
-import io.ridgeline.engine.PartitionEnd;
-import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.refusal.ReadRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;

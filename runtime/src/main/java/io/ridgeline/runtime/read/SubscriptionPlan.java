@@ -2,8 +2,8 @@ package io.ridgeline.runtime.read;
 
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.SubscribeFrame.PartitionEnded;
-import io.ridgeline.engine.PartitionEnd;
-import io.ridgeline.engine.query.ParentsFirstOrder;
+import io.ridgeline.engine.lineage.ParentsFirstOrder;
+import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.wire.Uuids;

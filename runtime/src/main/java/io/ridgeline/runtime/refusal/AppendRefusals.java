@@ -1,8 +1,8 @@
 package io.ridgeline.runtime.refusal;
 
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.Expectation;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import java.util.Map;

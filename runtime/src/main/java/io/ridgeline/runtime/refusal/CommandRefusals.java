@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.refusal;
 
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.engine.CommandResult;
+import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.refusal;
 
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.engine.ReadIndexResult;
+import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.StorageException;

@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.remote;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.runtime.refusal.AppendRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.remote.RemoteNode.Kind;

@@ -2,10 +2,10 @@ package io.ridgeline.runtime.schema;
 
 import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.Expectation;
-import io.ridgeline.engine.StreamCondition;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.Expectation;
+import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.runtime.access.InternalStreams;
 import io.ridgeline.runtime.read.InternalStreamReader;
 import io.ridgeline.runtime.read.ReadService;

@@ -1,8 +1,8 @@
 package io.ridgeline.runtime.schema;
 
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.engine.Expectation;
-import io.ridgeline.engine.StreamCondition;
+import io.ridgeline.engine.request.Expectation;
+import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.refusal.AppendRefusals;
 import io.ridgeline.runtime.refusal.Refusal;

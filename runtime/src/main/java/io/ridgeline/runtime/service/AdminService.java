@@ -54,8 +54,8 @@ import io.ridgeline.api.v1.TransferPartitionRequest;
 import io.ridgeline.api.v1.TransferPartitionResponse;
 import io.ridgeline.api.v1.VerifyReplicaRequest;
 import io.ridgeline.api.v1.VerifyReplicaResponse;
-import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
 import io.ridgeline.engine.Protocol;
+import io.ridgeline.engine.state.PartitionStatus.ReplicaStatus;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.audit.AuditLog;
@@ -115,7 +115,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             observer.onCompleted();
             return;
         }
-        List<CompletableFuture<SortedMap<PartitionId, io.ridgeline.engine.PartitionStatus>>>
+        List<CompletableFuture<SortedMap<PartitionId, io.ridgeline.engine.state.PartitionStatus>>>
                 buckets = running.loops().stream().map(ShardLoop::status).toList();
         CompletableFuture<?> _ =
                 CompletableFuture.allOf(buckets.toArray(CompletableFuture[]::new))
@@ -126,10 +126,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
                                 observer.onError(notResponding());
                                 return;
                             }
-                            SortedMap<PartitionId, io.ridgeline.engine.PartitionStatus> all =
+                            SortedMap<PartitionId, io.ridgeline.engine.state.PartitionStatus> all =
                                     new TreeMap<>();
                             buckets.forEach(each -> all.putAll(each.join()));
-                            all.values().removeIf(io.ridgeline.engine.PartitionStatus::planned);
+                            all.values()
+                                    .removeIf(io.ridgeline.engine.state.PartitionStatus::planned);
                             observer.onNext(response(running, all));
                             observer.onCompleted();
                         });
@@ -398,7 +399,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     private GetStatusResponse response(
             RunningNode running,
-            SortedMap<PartitionId, io.ridgeline.engine.PartitionStatus> partitions) {
+            SortedMap<PartitionId, io.ridgeline.engine.state.PartitionStatus> partitions) {
         GetStatusResponse.Builder response = nodeStatus().setCluster(running.clusterId());
         BackupCalls.describeRestore(running.partitions(), response);
         partitions.forEach((id, each) -> {
@@ -434,7 +435,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     private String state(
             Member member,
             RunningNode running,
-            SortedMap<PartitionId, io.ridgeline.engine.PartitionStatus> partitions) {
+            SortedMap<PartitionId, io.ridgeline.engine.state.PartitionStatus> partitions) {
         NodeId name = member.node();
         if (name.equals(node.configuration().node())) {
             return "alive";

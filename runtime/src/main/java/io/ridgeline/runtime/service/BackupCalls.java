@@ -15,7 +15,7 @@ import io.ridgeline.api.v1.RestoreTransactionsRequest;
 import io.ridgeline.api.v1.RestoreTransactionsResponse;
 import io.ridgeline.api.v1.TimeMarkPage;
 import io.ridgeline.api.v1.TransactionPage;
-import io.ridgeline.engine.Origin;
+import io.ridgeline.engine.state.Origin;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.node.RunningNode;

@@ -7,7 +7,7 @@ import io.ridgeline.api.v1.ListSubscribersRequest;
 import io.ridgeline.api.v1.ListSubscribersResponse;
 import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.api.v1.Subscriber;
-import io.ridgeline.engine.KeyLock;
+import io.ridgeline.engine.request.KeyLock;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.node.RunningNode;

@@ -5,17 +5,17 @@ import io.ridgeline.api.v1.LogEnd;
 import io.ridgeline.api.v1.LogStatus;
 import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.api.v1.ReplicaProgress;
-import io.ridgeline.engine.PartitionEnd;
-import io.ridgeline.engine.PartitionStatus.Degradation;
-import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
-import io.ridgeline.engine.QuorumInUse;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.engine.state.PartitionStatus.Degradation;
+import io.ridgeline.engine.state.PartitionStatus.ReplicaStatus;
+import io.ridgeline.engine.state.QuorumInUse;
+import io.ridgeline.engine.state.Role;
 
 /// Translates the engine's status of a partition into the message of the API.
 final class PartitionStatusMapper {
     private PartitionStatusMapper() {}
 
-    static PartitionStatus toMessage(io.ridgeline.engine.PartitionStatus status) {
+    static PartitionStatus toMessage(io.ridgeline.engine.state.PartitionStatus status) {
         QuorumInUse quorum = status.quorum();
         PartitionStatus.Builder message =
                 PartitionStatus.newBuilder()
@@ -52,7 +52,7 @@ final class PartitionStatusMapper {
         return message.build();
     }
 
-    private static LogStatus.Builder log(io.ridgeline.engine.PartitionStatus status) {
+    private static LogStatus.Builder log(io.ridgeline.engine.state.PartitionStatus status) {
         return LogStatus.newBuilder()
                 .setHistory(status.history())
                 .setEnd(
@@ -75,7 +75,7 @@ final class PartitionStatusMapper {
                         replica.degraded() == Degradation.NONE ? "" : replica.degraded().name());
     }
 
-    private static Fork.Builder fork(io.ridgeline.engine.Fork fork) {
+    private static Fork.Builder fork(io.ridgeline.engine.state.Fork fork) {
         return Fork.newBuilder()
                 .setOldHistory(fork.oldHistory())
                 .setNewHistory(fork.newHistory())

@@ -3,9 +3,9 @@ package io.ridgeline.runtime.service;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.ExportReplicaResponse;
-import io.ridgeline.engine.CommandResult;
-import io.ridgeline.engine.PartitionStatus;
+import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.query.TrimmedEvents;
+import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.runtime.access.InternalStreams;
 import io.ridgeline.runtime.refusal.CommandRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -92,7 +92,10 @@ final class ReplicaExport {
 
     private static RefusedException refused(Partition partition, String reason) {
         return new RefusedException(
-                CommandRefusals.of(partition.id(), new CommandResult.Refused(reason), _ -> ""));
+                CommandRefusals.of(
+                        partition.id(),
+                        new CommandResult.Refused(CommandResult.Refused.Kind.WRONG_STATE, reason),
+                        _ -> ""));
     }
 
     /// {@return the answer of a shard}

@@ -1,11 +1,11 @@
 package io.ridgeline.runtime.shard;
 
-import io.ridgeline.engine.KeyLock;
-import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.QuorumInUse;
-import io.ridgeline.engine.Role;
-import io.ridgeline.engine.SkippedEvents;
-import io.ridgeline.engine.SlotSet;
+import io.ridgeline.engine.lineage.SlotSet;
+import io.ridgeline.engine.request.KeyLock;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.QuorumInUse;
+import io.ridgeline.engine.state.Role;
+import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.LogPosition;

@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.shard;
 
-import io.ridgeline.engine.Lineage;
+import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Slots;

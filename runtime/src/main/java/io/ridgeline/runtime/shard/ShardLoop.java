@@ -1,13 +1,13 @@
 package io.ridgeline.runtime.shard;
 
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.KeyLock;
-import io.ridgeline.engine.Lineage;
-import io.ridgeline.engine.PartitionStatus;
-import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.Ports;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.context.Ports;
+import io.ridgeline.engine.lineage.Lineage;
+import io.ridgeline.engine.request.KeyLock;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.engine.state.PartitionStatus;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.trace.PhaseTimes;

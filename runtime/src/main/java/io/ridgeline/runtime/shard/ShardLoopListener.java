@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.shard;
 
 import io.opentelemetry.api.trace.Tracer;
-import io.ridgeline.engine.EngineEvent;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.runtime.trace.PhaseTimes;
 
 /// Observes shard loops. Called on the threads of the loops, so implementations must be fast.

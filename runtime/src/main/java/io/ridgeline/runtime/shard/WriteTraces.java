@@ -1,8 +1,8 @@
 package io.ridgeline.runtime.shard;
 
 import io.opentelemetry.api.trace.Tracer;
-import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.trace.PhaseTimes;
 import io.ridgeline.runtime.trace.TracedWrite;
 import io.ridgeline.runtime.trace.WritePhase;

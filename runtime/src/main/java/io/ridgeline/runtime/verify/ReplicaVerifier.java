@@ -3,7 +3,7 @@ package io.ridgeline.runtime.verify;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.VerifyReplicaRequest;
 import io.ridgeline.api.v1.VerifyReplicaResponse;
-import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;

@@ -10,7 +10,7 @@ import static io.ridgeline.api.v1.AppendStreamRequest.APPENDS_FIELD_NUMBER;
 
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.wire.ProtoReader;
-import io.ridgeline.engine.TransactionStep;
+import io.ridgeline.engine.request.TransactionStep;
 import io.ridgeline.engine.transaction.MultiKeyTransaction;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;

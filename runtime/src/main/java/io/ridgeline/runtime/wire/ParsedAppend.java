@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.wire;
 
-import io.ridgeline.engine.AppendCondition;
+import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.spi.event.Transaction;
 import java.util.List;

@@ -13,9 +13,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.api.v1.ChangeLayoutRequest;
 import io.ridgeline.api.v1.SplitPartition;
-import io.ridgeline.engine.Lineage;
 import io.ridgeline.engine.Protocol;
-import io.ridgeline.engine.SlotSet;
+import io.ridgeline.engine.lineage.Lineage;
+import io.ridgeline.engine.lineage.SlotSet;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.cluster.ClusterRecord;
 import io.ridgeline.runtime.refusal.RefusedException;

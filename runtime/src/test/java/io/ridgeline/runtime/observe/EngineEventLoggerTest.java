@@ -2,8 +2,8 @@ package io.ridgeline.runtime.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.engine.EngineEvent;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import java.time.Duration;

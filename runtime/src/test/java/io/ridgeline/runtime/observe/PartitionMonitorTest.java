@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ridgeline.api.v1.ReplicaLag;
-import io.ridgeline.engine.PartitionStatus;
-import io.ridgeline.engine.PartitionStatus.Degradation;
-import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
-import io.ridgeline.engine.QuorumInUse;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.state.PartitionStatus;
+import io.ridgeline.engine.state.PartitionStatus.Degradation;
+import io.ridgeline.engine.state.PartitionStatus.ReplicaStatus;
+import io.ridgeline.engine.state.QuorumInUse;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.shard.EntrySizes;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.ridgeline.engine.AppendResult;
+import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.runtime.remote.ForwardedAppend;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.remote.RemoteSettings;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.Tag;
-import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.QuorumInUse;
-import io.ridgeline.engine.Role;
-import io.ridgeline.engine.SkippedEvent;
-import io.ridgeline.engine.SkippedEvents;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.QuorumInUse;
+import io.ridgeline.engine.state.Role;
+import io.ridgeline.engine.state.SkippedEvent;
+import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.QuietLoop;
 import io.ridgeline.runtime.wire.ProtoOutput;

@@ -6,10 +6,10 @@ import static io.smallrye.faulttolerance.api.CircuitBreakerState.OPEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.AppendResult.Indeterminate;
-import io.ridgeline.engine.AppendResult.Indeterminate.Cause;
-import io.ridgeline.engine.Expectation;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.AppendResult.Indeterminate;
+import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.remote.RemoteNode.Kind;
 import io.ridgeline.runtime.remote.RemoteNode.Outcome;

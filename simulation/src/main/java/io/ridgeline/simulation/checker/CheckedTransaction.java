@@ -1,11 +1,11 @@
 package io.ridgeline.simulation.checker;
 
-import io.ridgeline.engine.AppendCondition;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.Certainty;
-import io.ridgeline.engine.QueryCondition;
-import io.ridgeline.engine.ReadIndexResult;
-import io.ridgeline.engine.StreamCondition;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.Certainty;
+import io.ridgeline.engine.request.QueryCondition;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.transaction.MultiKeyTransaction;
 import io.ridgeline.engine.transaction.MultiKeyTransaction.Part;
 import io.ridgeline.engine.transaction.TransactionResult;

@@ -1,10 +1,10 @@
 package io.ridgeline.simulation.checker;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.Lineage;
-import io.ridgeline.engine.PartitionStatus;
-import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.lineage.Lineage;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.state.PartitionStatus;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.simulation.checker.Operation.Attempt;
 import io.ridgeline.simulation.disk.DiskObserver;
 import io.ridgeline.simulation.disk.PrefixHashes;

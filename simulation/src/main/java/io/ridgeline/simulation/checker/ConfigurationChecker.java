@@ -1,11 +1,11 @@
 package io.ridgeline.simulation.checker;
 
-import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.Protocol;
-import io.ridgeline.engine.Role;
-import io.ridgeline.engine.SkippedEvent;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.Member;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.Role;
+import io.ridgeline.engine.state.SkippedEvent;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;

@@ -1,12 +1,12 @@
 package io.ridgeline.simulation.checker;
 
-import io.ridgeline.engine.AppendCondition;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.Certainty;
-import io.ridgeline.engine.Expectation;
-import io.ridgeline.engine.PartitionPosition;
-import io.ridgeline.engine.QueryCondition;
-import io.ridgeline.engine.StreamCondition;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.Certainty;
+import io.ridgeline.engine.request.Expectation;
+import io.ridgeline.engine.request.PartitionPosition;
+import io.ridgeline.engine.request.QueryCondition;
+import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;

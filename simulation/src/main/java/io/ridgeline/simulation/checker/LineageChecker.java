@@ -2,11 +2,11 @@ package io.ridgeline.simulation.checker;
 
 import static io.ridgeline.simulation.checker.KeyHistory.require;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.Certainty;
-import io.ridgeline.engine.Lineage;
-import io.ridgeline.engine.TransactionStep;
+import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.log.Configuration;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.Certainty;
+import io.ridgeline.engine.request.TransactionStep;
 import io.ridgeline.engine.transaction.MultiKeyTransaction;
 import io.ridgeline.engine.transaction.MultiKeyTransaction.Part;
 import io.ridgeline.engine.transaction.TransactionResult;

@@ -1,6 +1,6 @@
 package io.ridgeline.simulation.checker;
 
-import io.ridgeline.engine.Fork;
+import io.ridgeline.engine.state.Fork;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;

@@ -1,9 +1,9 @@
 package io.ridgeline.simulation.checker;
 
-import io.ridgeline.engine.Fork;
-import io.ridgeline.engine.SkippedEvents;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.Member;
+import io.ridgeline.engine.state.Fork;
+import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.spi.storage.Entry;
 import java.util.List;
 import java.util.UUID;

@@ -1,10 +1,10 @@
 package io.ridgeline.simulation.checker;
 
-import io.ridgeline.engine.AppendCondition;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.QueryCondition;
-import io.ridgeline.engine.StreamCondition;
-import io.ridgeline.engine.StreamVersions;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.QueryCondition;
+import io.ridgeline.engine.request.StreamCondition;
+import io.ridgeline.engine.request.StreamVersions;
 import io.ridgeline.simulation.checker.Operation.Attempt;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;

@@ -1,7 +1,7 @@
 package io.ridgeline.simulation.checker;
 
-import io.ridgeline.engine.AppendCondition;
-import io.ridgeline.engine.QueryCondition;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;

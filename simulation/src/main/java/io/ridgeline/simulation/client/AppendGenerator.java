@@ -1,8 +1,8 @@
 package io.ridgeline.simulation.client;
 
-import io.ridgeline.engine.AppendCondition;
-import io.ridgeline.engine.Expectation;
-import io.ridgeline.engine.StreamCondition;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.Expectation;
+import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.simulation.checker.ChosenEvents;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.cluster.SimCluster;

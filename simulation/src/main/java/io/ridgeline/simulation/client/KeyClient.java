@@ -1,13 +1,13 @@
 package io.ridgeline.simulation.client;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.Certainty;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.PartitionPosition;
-import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.ReadIndexRequest;
-import io.ridgeline.engine.ReadIndexResult;
-import io.ridgeline.engine.TransactionStep;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.Certainty;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.PartitionPosition;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.request.TransactionStep;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.simulation.checker.KeyHistory;
 import io.ridgeline.simulation.checker.KeyHistory.Write;
 import io.ridgeline.simulation.checker.LineageChecker;

@@ -1,8 +1,8 @@
 package io.ridgeline.simulation.client;
 
-import io.ridgeline.engine.PartitionEnd;
-import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.query.ParentsFirstOrder;
+import io.ridgeline.engine.lineage.ParentsFirstOrder;
+import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.simulation.checker.LineageChecker;
 import io.ridgeline.simulation.cluster.SimCluster;
 import io.ridgeline.simulation.cluster.SimNode;

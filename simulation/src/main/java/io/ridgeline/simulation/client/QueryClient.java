@@ -1,12 +1,12 @@
 package io.ridgeline.simulation.client;
 
-import io.ridgeline.engine.AppendCondition;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.Certainty;
-import io.ridgeline.engine.PartitionPosition;
-import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.QueryCondition;
 import io.ridgeline.engine.query.QueryCursor;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.Certainty;
+import io.ridgeline.engine.request.PartitionPosition;
+import io.ridgeline.engine.request.QueryCondition;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.checker.QueryModel;
 import io.ridgeline.simulation.checker.Violation;

@@ -1,6 +1,6 @@
 package io.ridgeline.simulation.client;
 
-import io.ridgeline.engine.PartitionView;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.cluster.SimCluster;
 import io.ridgeline.simulation.cluster.SimNode;

@@ -1,8 +1,8 @@
 package io.ridgeline.simulation.client;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.ReadIndexRequest;
-import io.ridgeline.engine.ReadIndexResult;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.cluster.ClientRequests;

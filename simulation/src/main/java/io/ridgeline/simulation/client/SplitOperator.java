@@ -1,6 +1,6 @@
 package io.ridgeline.simulation.client;
 
-import io.ridgeline.engine.Lineage;
+import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.simulation.cluster.SimCluster;
 import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.spi.PartitionId;

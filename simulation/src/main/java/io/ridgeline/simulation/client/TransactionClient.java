@@ -1,10 +1,10 @@
 package io.ridgeline.simulation.client;
 
-import io.ridgeline.engine.Expectation;
-import io.ridgeline.engine.PartitionPosition;
-import io.ridgeline.engine.QueryCondition;
-import io.ridgeline.engine.ReadIndexRequest;
-import io.ridgeline.engine.StreamCondition;
+import io.ridgeline.engine.request.Expectation;
+import io.ridgeline.engine.request.PartitionPosition;
+import io.ridgeline.engine.request.QueryCondition;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.transaction.MultiKeyTransaction.Part;
 import io.ridgeline.simulation.checker.CheckedTransaction;
 import io.ridgeline.simulation.checker.ChosenEvents;

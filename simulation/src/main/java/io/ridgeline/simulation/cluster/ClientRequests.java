@@ -1,11 +1,11 @@
 package io.ridgeline.simulation.cluster;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.ReadIndexRequest;
-import io.ridgeline.engine.ReadIndexResult;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.checker.Operation.Attempt;
 import io.ridgeline.simulation.checker.Violation;

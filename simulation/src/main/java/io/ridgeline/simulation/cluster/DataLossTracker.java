@@ -1,7 +1,7 @@
 package io.ridgeline.simulation.cluster;
 
-import io.ridgeline.engine.PartitionStatus;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.Condition;
 import io.ridgeline.spi.storage.LogBucket;

@@ -1,8 +1,8 @@
 package io.ridgeline.simulation.cluster;
 
-import io.ridgeline.engine.AdminCommand;
-import io.ridgeline.engine.AdminCommand.ChangeReplica.Action;
-import io.ridgeline.engine.CommandResult;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.AdminCommand.ChangeReplica.Action;
+import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.simulation.plan.Fault;
 import io.ridgeline.simulation.time.EventQueue;
 import io.ridgeline.simulation.time.SeededRandom;
@@ -344,7 +344,7 @@ public final class FaultInjector {
         int write = least + (int) (fault.amount() * (most - least + 1));
         Quorum quorum = Quorum.forWrite(replicas, Math.min(write, most));
         return new AdminCommand.ChangeQuorum(
-                partition, quorum.write(), quorum.takeover(), this::onReply);
+                partition, quorum.write(), quorum.takeover(), false, this::onReply);
     }
 
     private void onReply(CommandResult result) {

@@ -1,16 +1,16 @@
 package io.ridgeline.simulation.cluster;
 
-import io.ridgeline.engine.AdaptationPolicy;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.PartitionStatus;
-import io.ridgeline.engine.PartitionStatus.ReplicaStatus;
-import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.Protocol;
-import io.ridgeline.engine.QuorumInUse;
-import io.ridgeline.engine.ReadIndexRequest;
-import io.ridgeline.engine.ReadIndexResult;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.engine.state.PartitionStatus;
+import io.ridgeline.engine.state.PartitionStatus.ReplicaStatus;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.QuorumInUse;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.plan.SimPlan;

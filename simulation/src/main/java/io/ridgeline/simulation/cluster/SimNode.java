@@ -1,8 +1,8 @@
 package io.ridgeline.simulation.cluster;
 
-import io.ridgeline.engine.PartitionView;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.simulation.time.EventQueue;
 import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.spi.Incarnation;

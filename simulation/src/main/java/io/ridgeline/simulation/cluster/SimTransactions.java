@@ -1,11 +1,11 @@
 package io.ridgeline.simulation.cluster;
 
-import io.ridgeline.engine.AppendCondition;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.ExecuteTransaction;
-import io.ridgeline.engine.KeyLock;
-import io.ridgeline.engine.ReadIndexResult;
-import io.ridgeline.engine.TransactionStep;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.KeyLock;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.request.TransactionStep;
 import io.ridgeline.engine.transaction.MultiKeyTransaction.Part;
 import io.ridgeline.engine.transaction.TransactionDriver;
 import io.ridgeline.engine.transaction.TransactionResult;

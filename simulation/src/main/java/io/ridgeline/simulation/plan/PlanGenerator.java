@@ -1,6 +1,6 @@
 package io.ridgeline.simulation.plan;
 
-import io.ridgeline.engine.AdaptationPolicy;
+import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.simulation.network.NetworkProfile;
 import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.spi.quorum.Quorum;

@@ -1,9 +1,9 @@
 package io.ridgeline.simulation.scenario;
 
-import io.ridgeline.engine.PartitionStatus.Degradation;
 import io.ridgeline.engine.message.Sync;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
+import io.ridgeline.engine.state.PartitionStatus.Degradation;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.plan.SyncMode;
 import java.util.List;

@@ -4,13 +4,13 @@ import static io.ridgeline.simulation.scenario.ScenarioDriver.FOREVER;
 import static io.ridgeline.simulation.scenario.ScenarioDriver.PARTITION;
 import static io.ridgeline.simulation.scenario.ScenarioDriver.require;
 
-import io.ridgeline.engine.AdaptationPolicy;
-import io.ridgeline.engine.AdminCommand;
-import io.ridgeline.engine.AdminCommand.ChangeReplica.Action;
-import io.ridgeline.engine.CommandResult;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.AdminCommand.ChangeReplica.Action;
+import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
+import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.plan.SyncMode;
 import java.util.List;

@@ -1,9 +1,5 @@
 package io.ridgeline.simulation.scenario;
 
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.Expectation;
-import io.ridgeline.engine.Role;
-import io.ridgeline.engine.StreamCondition;
 import io.ridgeline.engine.message.FromCoordinator.ConfirmTransaction;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.Header;
@@ -13,6 +9,10 @@ import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.message.Takeover.PollRequest;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
 import io.ridgeline.engine.message.ToCoordinator.RoundAnswer;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.Expectation;
+import io.ridgeline.engine.request.StreamCondition;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.plan.SyncMode;
 import io.ridgeline.spi.PartitionId;

@@ -3,11 +3,11 @@ package io.ridgeline.simulation.scenario;
 import static io.ridgeline.simulation.scenario.ScenarioDriver.PARTITION;
 import static io.ridgeline.simulation.scenario.ScenarioDriver.require;
 
-import io.ridgeline.engine.AppendCondition;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.PartitionPosition;
-import io.ridgeline.engine.QueryCondition;
 import io.ridgeline.engine.query.QueryCursor;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.PartitionPosition;
+import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.checker.QueryModel;
 import io.ridgeline.simulation.client.QueryClient;

@@ -3,11 +3,11 @@ package io.ridgeline.simulation.scenario;
 import static io.ridgeline.simulation.scenario.ScenarioDriver.PARTITION;
 import static io.ridgeline.simulation.scenario.ScenarioDriver.require;
 
-import io.ridgeline.engine.AdminCommand;
-import io.ridgeline.engine.CommandResult;
-import io.ridgeline.engine.PartitionStatus;
-import io.ridgeline.engine.ReadIndexRequest;
-import io.ridgeline.engine.ReadIndexResult;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.spi.storage.LogPosition;

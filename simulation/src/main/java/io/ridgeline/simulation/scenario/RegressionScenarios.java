@@ -4,16 +4,16 @@ import static io.ridgeline.simulation.scenario.ScenarioDriver.FOREVER;
 import static io.ridgeline.simulation.scenario.ScenarioDriver.PARTITION;
 import static io.ridgeline.simulation.scenario.ScenarioDriver.require;
 
-import io.ridgeline.engine.AdminCommand;
-import io.ridgeline.engine.AdminCommand.ChangeReplica.Action;
-import io.ridgeline.engine.AppendResult;
-import io.ridgeline.engine.CommandResult;
-import io.ridgeline.engine.Role;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.AdminCommand.ChangeReplica.Action;
+import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.NodeMessage.ExecuteAnswer;
 import io.ridgeline.engine.message.NodeMessage.ExecuteForward;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.state.Role;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.plan.SyncMode;
@@ -203,7 +203,8 @@ final class RegressionScenarios {
                                 PARTITION, b.id(), Action.DRAIN, false, reply));
         driver.run(1);
         CommandResult result =
-                driver.command(a, reply -> new AdminCommand.ChangeQuorum(PARTITION, 3, 2, reply));
+                driver.command(
+                        a, reply -> new AdminCommand.ChangeQuorum(PARTITION, 3, 2, false, reply));
         require(
                 result instanceof CommandResult.Refused,
                 "a quorum can be confirmed",

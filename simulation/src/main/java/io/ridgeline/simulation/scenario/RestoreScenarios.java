@@ -3,11 +3,11 @@ package io.ridgeline.simulation.scenario;
 import static io.ridgeline.simulation.scenario.ScenarioDriver.PARTITION;
 import static io.ridgeline.simulation.scenario.ScenarioDriver.require;
 
-import io.ridgeline.engine.AdminCommand;
-import io.ridgeline.engine.CommandResult;
-import io.ridgeline.engine.Origin;
-import io.ridgeline.engine.PartitionView;
-import io.ridgeline.engine.SkippedEvents;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.state.Origin;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.time.SeededRandom;

@@ -1,6 +1,6 @@
 package io.ridgeline.simulation.scenario;
 
-import io.ridgeline.engine.AdaptationPolicy;
+import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.simulation.disk.DiskRule;
 import io.ridgeline.simulation.plan.SyncMode;
 import io.ridgeline.simulation.runner.RunResult;

@@ -1,8 +1,8 @@
 package io.ridgeline.simulation.scenario;
 
-import io.ridgeline.engine.ReadIndexResult;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
+import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.plan.SyncMode;

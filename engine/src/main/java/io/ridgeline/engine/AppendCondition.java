@@ -1,4 +1,0 @@
-package io.ridgeline.engine;
-
-/// A condition that must hold for a transaction to be appended.
-public sealed interface AppendCondition permits StreamCondition, QueryCondition {}

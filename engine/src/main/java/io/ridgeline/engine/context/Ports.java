@@ -1,0 +1,24 @@
+package io.ridgeline.engine.context;
+
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.transport.Lane;
+import java.nio.ByteBuffer;
+
+/// The outputs of a shard. They are called on the shard's thread, and must not block, throw or call
+/// the shard.
+public interface Ports {
+
+    /// Sends a message to a peer. It arrives at most once, and in order with others of the same
+    /// lane.
+    ///
+    /// @return false if it was certainly not sent
+    boolean send(NodeId to, Lane lane, ByteBuffer message);
+
+    /// The state of a partition has changed. Called at most once per partition and turn.
+    void published(PartitionId partition, PartitionView state);
+
+    /// Reports an event to logs, metrics and tests.
+    void record(EngineEvent event);
+}

@@ -1,0 +1,48 @@
+package io.ridgeline.engine.request;
+
+/// The state in which a writer expects a stream, unconfirmed events included.
+public sealed interface Expectation {
+
+    /// {@return whether a stream is in the expected state}
+    ///
+    /// @param lastVersion the last version of the stream; −1 if it has no events
+    boolean holdsFor(long lastVersion);
+
+    /// Any state.
+    record Any() implements Expectation {
+        @Override
+        public boolean holdsFor(long lastVersion) {
+            return true;
+        }
+    }
+
+    /// The stream has no events.
+    record NoStream() implements Expectation {
+        @Override
+        public boolean holdsFor(long lastVersion) {
+            return lastVersion < 0;
+        }
+    }
+
+    /// The stream has events.
+    record StreamExists() implements Expectation {
+        @Override
+        public boolean holdsFor(long lastVersion) {
+            return lastVersion >= 0;
+        }
+    }
+
+    /// The last event of the stream has this version, from 0.
+    record ExactVersion(long version) implements Expectation {
+        public ExactVersion {
+            if (version < 0) {
+                throw new IllegalArgumentException("version " + version + " is below 0");
+            }
+        }
+
+        @Override
+        public boolean holdsFor(long lastVersion) {
+            return lastVersion == version;
+        }
+    }
+}
