@@ -1,6 +1,7 @@
 package io.ridgeline.client;
 
 import io.ridgeline.api.v1.AdminGrpc;
+import io.ridgeline.api.v1.ChangeQuorumRequest;
 import io.ridgeline.api.v1.ChangeReplicaRequest;
 import io.ridgeline.api.v1.FinishUpgradeRequest;
 import io.ridgeline.api.v1.FinishUpgradeResponse;
@@ -175,6 +176,27 @@ public final class Operations {
                                 .setPartition(partition)
                                 .setNode(node)
                                 .setAction(ChangeReplicaRequest.Action.valueOf(action.name()))
+                                .setDryRun(dryRun)
+                                .build(),
+                        dryRun));
+    }
+
+    /// Changes the quorums of a partition; [#health] shows them. They last until the number of its
+    /// replicas changes, or adaptive quorums change them. With N replicas, `write + takeover` must
+    /// exceed N, and `takeover` must exceed N / 2; other values are refused.
+    ///
+    /// @param partition its number
+    /// @param write the number of replicas that must have a write on disk before it is acknowledged
+    /// @param takeover the number of replicas that a node needs to become the coordinator
+    /// @param dryRun whether only to check that the change is possible
+    public void changeQuorum(int partition, int write, int takeover, boolean dryRun) {
+        RidgelineClient.await(
+                unaryCalls.commandOrDryRun(
+                        AdminGrpc.getChangeQuorumMethod(),
+                        ChangeQuorumRequest.newBuilder()
+                                .setPartition(partition)
+                                .setWrite(write)
+                                .setTakeover(takeover)
                                 .setDryRun(dryRun)
                                 .build(),
                         dryRun));

@@ -232,7 +232,7 @@ class AccessMatrixIT {
                 rows,
                 Audience.OPERATORS,
                 "Admin",
-                "GetNodeDetails ListSubscribers ListLocks ListAuditRecords ListStreams VerifyReplica TransferPartition ChangeReplica SyncReplica RecoverPartition RejoinPartition FinishUpgrade GetLayout ChangeLayout");
+                "GetNodeDetails ListSubscribers ListLocks ListAuditRecords ListStreams VerifyReplica TransferPartition ChangeReplica ChangeQuorum SyncReplica RecoverPartition RejoinPartition FinishUpgrade GetLayout ChangeLayout");
         put(rows, Audience.UNLIMITED_OPERATORS, "Admin", "GetDiagnostics SkipEvent");
         put(
                 rows,

@@ -9,6 +9,8 @@ import io.ridgeline.api.v1.BeginRestoreRequest;
 import io.ridgeline.api.v1.BeginRestoreResponse;
 import io.ridgeline.api.v1.ChangeLayoutRequest;
 import io.ridgeline.api.v1.ChangeLayoutResponse;
+import io.ridgeline.api.v1.ChangeQuorumRequest;
+import io.ridgeline.api.v1.ChangeQuorumResponse;
 import io.ridgeline.api.v1.ChangeReplicaRequest;
 import io.ridgeline.api.v1.ChangeReplicaResponse;
 import io.ridgeline.api.v1.ErrorCode;
@@ -212,6 +214,15 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         execute(
                 commands -> commands.execute(request),
                 ChangeReplicaResponse.getDefaultInstance(),
+                audit.begin(request, observer));
+    }
+
+    @Override
+    public void changeQuorum(
+            ChangeQuorumRequest request, StreamObserver<ChangeQuorumResponse> observer) {
+        execute(
+                commands -> commands.execute(request),
+                ChangeQuorumResponse.getDefaultInstance(),
                 audit.begin(request, observer));
     }
 

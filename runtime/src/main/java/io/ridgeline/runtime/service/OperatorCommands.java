@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.service;
 
 import io.ridgeline.api.v1.BeginRestoreRequest;
+import io.ridgeline.api.v1.ChangeQuorumRequest;
 import io.ridgeline.api.v1.ChangeReplicaRequest;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.FinishRestoreRequest;
@@ -230,6 +231,19 @@ final class OperatorCommands {
                 reply ->
                         new AdminCommand.ChangeReplica(
                                 partition.id(), node, action, request.getDryRun(), reply));
+    }
+
+    CompletableFuture<Optional<Refusal>> execute(ChangeQuorumRequest request) {
+        Partition partition = localReplica(request.getPartition());
+        return start(
+                partition,
+                reply ->
+                        new AdminCommand.ChangeQuorum(
+                                partition.id(),
+                                request.getWrite(),
+                                request.getTakeover(),
+                                request.getDryRun(),
+                                reply));
     }
 
     CompletableFuture<Optional<Refusal>> execute(SyncReplicaRequest request) {
