@@ -33,6 +33,7 @@
     <module>engine</module>
     <module>api</module>
     <module>client</module>
+    <module>admin</module>
     <module>cli</module>
     <module>plugins/storage-file</module>
     <module>plugins/storage-postgres</module>
@@ -244,6 +245,11 @@
       <dependency>
         <groupId>io.ridgeline</groupId>
         <artifactId>ridgeline-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ridgeline</groupId>
+        <artifactId>ridgeline-admin</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -17,6 +17,10 @@
       <artifactId>ridgeline-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-admin</artifactId>
+    </dependency>
+    <dependency>
       <!-- Only for the encoding of the transactions in backups. -->
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-spi</artifactId>

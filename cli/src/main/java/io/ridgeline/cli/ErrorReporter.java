@@ -1,6 +1,13 @@
 package io.ridgeline.cli;
 
-import io.ridgeline.cli.json.JsonLines;
+import io.ridgeline.admin.OperationException;
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.cli.command.ServerOptions;
+import io.ridgeline.cli.output.StandardOutput;
+import io.ridgeline.cli.output.SystemErrors;
+import io.ridgeline.cli.output.Terminal;
+import io.ridgeline.cli.output.TerminalText;
+import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import io.ridgeline.client.RidgelineException;
@@ -109,6 +116,7 @@ final class ErrorReporter {
     int failed(Exception failed) {
         switch (failed) {
             case UserError known -> report(known.code(), known.getMessage(), known.details());
+            case OperationException known -> report(known.code().name(), message(known), Map.of());
             case InvalidPathException path -> {
                 return usage(
                         "not a file name, or not one in this locale; set LC_ALL=C.UTF-8: "
@@ -134,7 +142,7 @@ final class ErrorReporter {
 
     private void report(String code, String message, Map<String, Object> details) {
         if (json) {
-            terminal.err().println(JsonLines.error(code, message, details));
+            terminal.err().println(JsonFields.error(code, message, details));
         } else {
             terminal.err()
                     .println(

@@ -1,6 +1,34 @@
 package io.ridgeline.cli;
 
+import io.ridgeline.cli.backup.BackupCommand;
+import io.ridgeline.cli.backup.RestoreCommand;
+import io.ridgeline.cli.bench.BenchCommand;
+import io.ridgeline.cli.cluster.AuditCommand;
+import io.ridgeline.cli.cluster.BalanceCommand;
+import io.ridgeline.cli.cluster.DiagnosticsCommand;
+import io.ridgeline.cli.cluster.HealthCommand;
+import io.ridgeline.cli.cluster.LayoutCommand;
+import io.ridgeline.cli.cluster.NodeCommand;
+import io.ridgeline.cli.cluster.PartitionCommand;
+import io.ridgeline.cli.cluster.StatusCommand;
+import io.ridgeline.cli.cluster.SubscribersCommand;
+import io.ridgeline.cli.cluster.UpgradeCommand;
+import io.ridgeline.cli.cluster.UserCommand;
+import io.ridgeline.cli.command.CommonOptions;
+import io.ridgeline.cli.events.AppendCommand;
+import io.ridgeline.cli.events.EventCommand;
+import io.ridgeline.cli.events.GetCommand;
+import io.ridgeline.cli.events.ReadCommand;
+import io.ridgeline.cli.events.SchemaCommand;
+import io.ridgeline.cli.events.StreamsCommand;
+import io.ridgeline.cli.events.SubscribeCommand;
+import io.ridgeline.cli.events.TransactionCommand;
+import io.ridgeline.cli.events.TrimCommand;
+import io.ridgeline.cli.load.ImportCommand;
+import io.ridgeline.cli.output.Style;
+import io.ridgeline.cli.output.Terminal;
 import java.util.List;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,7 +43,7 @@ import picocli.CommandLine.Spec;
         description = "An event store. 'ridgeline COMMAND --help' explains a command.",
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = Version.class)
-public final class Ridgeline implements Runnable {
+public final class Ridgeline implements Runnable, Supplier<Terminal> {
     private static final List<Class<?>> COMMANDS =
             List.of(
                     ServerCommands.Start.class,
@@ -67,7 +95,9 @@ public final class Ridgeline implements Runnable {
         this.common = new CommonOptions();
     }
 
-    Terminal terminal() {
+    /// {@return the terminal, for the subcommands}
+    @Override
+    public Terminal get() {
         return terminal;
     }
 

@@ -1,5 +1,6 @@
 package io.ridgeline.cli;
 
+import io.ridgeline.cli.output.UserError;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;

@@ -1,5 +1,6 @@
 package io.ridgeline.cli;
 
+import io.ridgeline.admin.json.JsonFields;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -18,7 +19,7 @@ final class Version implements IVersionProvider {
         String version = read();
         boolean json = spec != null && ((Ridgeline) spec.root().userObject()).common.json;
         return new String[] {
-            json ? "{\"version\":\"" + version + "\"}" : "ridgeline " + version,
+            json ? new JsonFields().put("version", version).toString() : "ridgeline " + version,
         };
     }
 

@@ -1,5 +1,6 @@
 package io.ridgeline.cli;
 
+import io.ridgeline.cli.output.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

@@ -2,6 +2,8 @@ package io.ridgeline.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.cli.output.Style;
+import io.ridgeline.cli.output.Table;
 import io.ridgeline.client.fake.FakeServer;
 import io.ridgeline.client.fake.InMemoryEventStore;
 import java.util.List;

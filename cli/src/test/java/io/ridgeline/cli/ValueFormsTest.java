@@ -4,6 +4,10 @@ import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.cli.command.Prefix;
+import io.ridgeline.cli.command.ServerList;
+import io.ridgeline.cli.command.TimeOptions;
+import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.fake.FakeServer;
 import io.ridgeline.client.fake.InMemoryEventStore;

@@ -1,14 +1,16 @@
 package io.ridgeline.compatibility;
 
 import io.ridgeline.cli.Ridgeline;
-import io.ridgeline.cli.Terminal;
-import java.lang.reflect.Constructor;
+import io.ridgeline.cli.output.Terminal;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,22 +32,15 @@ final class CliCommands {
     }
 
     /// {@return the commands of the CLI on the class path}
-    static CliCommands load() throws ReflectiveOperationException {
-        CommandLine line;
-        try {
-            line =
-                    (CommandLine)
-                            Ridgeline.class
-                                    .getMethod("commandLine", Terminal.class)
-                                    .invoke(null, (Object) null);
-        } catch (NoSuchMethodException e) {
-            // Releases without this method list their commands in an annotation.
-            Constructor<Ridgeline> constructor =
-                    Ridgeline.class.getDeclaredConstructor(Terminal.class);
-            constructor.setAccessible(true);
-            line = new CommandLine(constructor.newInstance((Object) null));
-        }
-        return new CliCommands(line.getCommandSpec());
+    static CliCommands load() {
+        Terminal silent =
+                new Terminal(
+                        InputStream.nullInputStream(),
+                        OutputStream.nullOutputStream(),
+                        OutputStream.nullOutputStream(),
+                        Map.of(),
+                        Set.of());
+        return new CliCommands(Ridgeline.commandLine(silent).getCommandSpec());
     }
 
     /// {@return the commands that do something, without groups and the commands of the server}

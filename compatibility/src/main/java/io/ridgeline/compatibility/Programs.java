@@ -3,7 +3,7 @@ package io.ridgeline.compatibility;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ridgeline.cli.Ridgeline;
-import io.ridgeline.cli.Terminal;
+import io.ridgeline.cli.output.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

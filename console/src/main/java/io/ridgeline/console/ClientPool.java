@@ -2,6 +2,7 @@ package io.ridgeline.console;
 
 import io.netty.util.NetUtil;
 import io.quarkus.tls.TlsConfigurationRegistry;
+import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.runtime.access.Credentials;
@@ -9,7 +10,6 @@ import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.node.RunningNode;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import jakarta.inject.Singleton;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -55,7 +55,7 @@ final class ClientPool {
     }
 
     /// Runs an action with a client that is logged in with verified credentials.
-    JsonObject use(Credentials credentials, Function<RidgelineClient, JsonObject> action) {
+    JsonFields use(Credentials credentials, Function<RidgelineClient, JsonFields> action) {
         Key key = new Key(credentials, NodeCertificates.ownChain(tls));
         Pooled pooled = acquire(key);
         try {

@@ -1,12 +1,11 @@
 package io.ridgeline.console;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.api.v1.Subscriber;
 import io.ridgeline.client.Monitoring;
 import io.ridgeline.client.RidgelineClient;
-import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -20,22 +19,26 @@ final class ClusterQueries {
 
     private ClusterQueries() {}
 
-    static JsonObject nodes(RidgelineClient client) {
+    static JsonFields nodes(RidgelineClient client) {
         var answers = client.monitoring().nodes();
         return result(answers, answers.byNode().values().stream());
     }
 
     /// {@return the members and their states, which every user may see}
-    static JsonObject status(RidgelineClient client) {
-        return JsonObject.of(
-                "items",
-                client.status().members().stream()
-                        .map(each -> JsonObject.of("node", each.node(), "state", each.state()))
-                        .toList());
+    static JsonFields status(RidgelineClient client) {
+        return new JsonFields()
+                .put(
+                        "items",
+                        client.status().members().stream()
+                                .map(each ->
+                                        new JsonFields()
+                                                .put("node", each.node())
+                                                .put("state", each.state()))
+                                .toList());
     }
 
     /// {@return the subscribers that are furthest behind, and the number of all}
-    static JsonObject subscribers(RidgelineClient client) {
+    static JsonFields subscribers(RidgelineClient client) {
         var answers = client.monitoring().subscribers();
         List<Subscriber> all = answers.byNode().values().stream().flatMap(List::stream).toList();
         Comparator<Subscriber> byDelay =
@@ -45,7 +48,7 @@ final class ClusterQueries {
                 .put("total", all.size());
     }
 
-    static JsonObject audit(RidgelineClient client, Parameters parameters) {
+    static JsonFields audit(RidgelineClient client, Parameters parameters) {
         var answers =
                 client.monitoring()
                         .auditRecords(
@@ -56,13 +59,11 @@ final class ClusterQueries {
         return result(answers, answers.byNode().values().stream().flatMap(List::stream));
     }
 
-    private static JsonObject result(
+    private static JsonFields result(
             Monitoring.Answers<?> answers, Stream<? extends Message> items) {
-        return JsonObject.of(
-                "items",
-                items.map(ClusterQueries::toJson).toList(),
-                "failures",
-                withHints(answers.failures()));
+        return new JsonFields()
+                .put("items", items.toList())
+                .put("failures", withHints(answers.failures()));
     }
 
     /// The client does not know which setting its certificates come from.
@@ -73,28 +74,5 @@ final class ClusterQueries {
                         ? reason + "; set ridgeline.console.ca to the file with that authority"
                         : reason);
         return hinted;
-    }
-
-    /// Unlike the standard mapping to JSON, this keeps default values, and 64-bit values as
-    /// numbers.
-    private static JsonObject toJson(Message message) {
-        JsonObject json = new JsonObject();
-        for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-            if (!field.hasPresence() || message.hasField(field)) {
-                json.put(field.getJsonName(), toJson(field, message.getField(field)));
-            }
-        }
-        return json;
-    }
-
-    private static Object toJson(FieldDescriptor field, Object value) {
-        return switch (value) {
-            case Message message -> toJson(message);
-            case List<?> list -> list.stream().map(each -> toJson(field, each)).toList();
-            case Integer number when field.getType() == FieldDescriptor.Type.UINT32 ->
-                    Integer.toUnsignedLong(number);
-            case Number _, Boolean _ -> value;
-            default -> value.toString();
-        };
     }
 }

@@ -1,6 +1,7 @@
 package io.ridgeline.console;
 
 import io.netty.util.NetUtil;
+import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.runtime.access.AccessControl;
@@ -13,7 +14,6 @@ import io.ridgeline.runtime.node.Node;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.HostAndPort;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.inject.Singleton;
@@ -66,7 +66,7 @@ final class ConsoleApi {
             Call call = new Call(credentials, request);
             Semaphore queries = user.has(Permission.OPERATE) ? operatorQueries : otherQueries;
             switch (name) {
-                case "session" -> response.end(session(user).toBuffer());
+                case "session" -> response.end(session(user).toString());
                 case "nodes" -> call.start(queries, ClusterQueries::nodes);
                 case "status" -> call.start(queries, ClusterQueries::status);
                 case "subscribers" -> call.start(queries, ClusterQueries::subscribers);
@@ -85,7 +85,8 @@ final class ConsoleApi {
                                                 .run(client, EventSelection.of(parameters)));
                 case "operation" -> {
                     requireOperator(user);
-                    call.start(operations, client -> new AdminOperation(client, parameters).run());
+                    call.start(
+                            operations, client -> new OperationRequest(client, parameters).run());
                 }
                 default ->
                         throw new ConsoleError(
@@ -169,9 +170,9 @@ final class ConsoleApi {
         }
     }
 
-    private JsonObject session(User user) {
+    private JsonFields session(User user) {
         RidgelineConfig config = node.configuration().values();
-        return new JsonObject()
+        return new JsonFields()
                 .put("node", config.node())
                 .put("cluster", config.cluster())
                 .put("user", access.isEnabled() ? user.name() : "")
@@ -192,7 +193,7 @@ final class ConsoleApi {
             this.request = request;
         }
 
-        void start(Semaphore permits, Function<RidgelineClient, JsonObject> answer) {
+        void start(Semaphore permits, Function<RidgelineClient, JsonFields> answer) {
             if (!permits.tryAcquire()) {
                 throw new ConsoleError(
                         ErrorCode.OVERLOADED,
@@ -212,13 +213,13 @@ final class ConsoleApi {
         }
 
         /// Waits until the answer is sent, so that the permits also limit unread answers.
-        private void send(JsonObject answer) {
+        private void send(JsonFields answer) {
             if (request.response().closed()) {
                 return;
             }
             try {
                 request.response()
-                        .end(answer.toBuffer().appendString("\n"))
+                        .end(answer + "\n")
                         .toCompletionStage()
                         .toCompletableFuture()
                         .orTimeout(SEND_TIMEOUT_SECONDS, TimeUnit.SECONDS)

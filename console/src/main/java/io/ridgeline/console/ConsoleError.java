@@ -1,10 +1,11 @@
 package io.ridgeline.console;
 
+import io.ridgeline.admin.OperationException;
+import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RidgelineException;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.json.JsonObject;
 import org.jboss.logging.Logger;
 
 /// A failed request, with a code and a message that names the next step.
@@ -23,6 +24,8 @@ final class ConsoleError extends RuntimeException {
             case ConsoleError error -> error;
             case RidgelineException refusal ->
                     new ConsoleError(refusal.code(), refusal.getMessage());
+            case OperationException refusal ->
+                    new ConsoleError(refusal.code(), String.valueOf(refusal.getMessage()));
             case IllegalArgumentException invalid ->
                     new ConsoleError(
                             ErrorCode.INVALID_REQUEST, String.valueOf(invalid.getMessage()));
@@ -34,8 +37,8 @@ final class ConsoleError extends RuntimeException {
         };
     }
 
-    JsonObject toJson() {
-        return JsonObject.of("error", code.name(), "message", getMessage());
+    ErrorCode code() {
+        return code;
     }
 
     void send(HttpServerResponse response) {
@@ -44,7 +47,8 @@ final class ConsoleError extends RuntimeException {
                     .putHeader(HttpHeaders.CONTENT_TYPE, "application/json");
         }
         if (!response.ended()) {
-            response.end(toJson().encode() + "\n");
+            response.end(
+                    new JsonFields().put("error", code.name()).put("message", getMessage()) + "\n");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ridgeline.console;
 
+import io.ridgeline.admin.json.ClientJson;
+import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.Read;
@@ -7,7 +9,6 @@ import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamPage;
-import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ final class EventQueries {
 
     /// {@return a page of streams} The one whose whole name was entered comes first, even if a
     /// storage without an index of names would take minutes to reach it.
-    static JsonObject streams(RidgelineClient client, Parameters parameters) {
+    static JsonFields streams(RidgelineClient client, Parameters parameters) {
         String prefix = parameters.text("prefix");
         String token = parameters.text("pageToken");
         Optional<StreamPage.Summary> exact =
@@ -48,15 +49,15 @@ final class EventQueries {
                                         || !each.partitionKey().equals(prefix));
         return page(
                 Stream.concat(token.isEmpty() ? exact.stream() : Stream.empty(), others)
-                        .map(EventQueries::summary)
+                        .map(ClientJson::of)
                         .toList(),
                 page.nextPageToken().isEmpty()
                         ? null
-                        : JsonObject.of("pageToken", page.nextPageToken()));
+                        : new JsonFields().put("pageToken", page.nextPageToken()));
     }
 
     /// {@return a page of events, partition by partition, and newest first in each}
-    static JsonObject events(RidgelineClient client, Parameters parameters) {
+    static JsonFields events(RidgelineClient client, Parameters parameters) {
         EventSelection selection = EventSelection.of(parameters);
         List<Source> sources =
                 selection.source().equals(Source.all())
@@ -66,12 +67,12 @@ final class EventQueries {
                 parameters.text("source").isEmpty()
                         ? 0
                         : (int) Math.min(parameters.number("source"), sources.size());
-        List<JsonObject> found = new ArrayList<>();
+        List<JsonFields> found = new ArrayList<>();
         long bytesLeft = PAGE_BYTES_MAX;
         long startNanos = System.nanoTime();
         for (int i = first; i < sources.size(); i++) {
             if (i > first && System.nanoTime() - startNanos >= PAGE_NANOS) {
-                return page(found, JsonObject.of("source", i));
+                return page(found, new JsonFields().put("source", i));
             }
             // A local read also works without a quorum. One more event tells where the next page
             // begins.
@@ -92,7 +93,7 @@ final class EventQueries {
                                 selection.source() instanceof Source.OneStream
                                         ? event.version()
                                         : event.sequence();
-                        return page(found, JsonObject.of("source", i, "from", from));
+                        return page(found, new JsonFields().put("source", i).put("from", from));
                     }
                     bytesLeft -= event.sizeBytes();
                     found.add(summary(event));
@@ -103,7 +104,7 @@ final class EventQueries {
     }
 
     /// {@return the event at a sequence, with the beginning of its data and metadata in Base64}
-    static JsonObject event(RidgelineClient client, Parameters parameters) {
+    static JsonFields event(RidgelineClient client, Parameters parameters) {
         long sequence = parameters.number("sequence");
         try (Stream<RecordedEvent> events =
                 client
@@ -127,19 +128,9 @@ final class EventQueries {
         }
     }
 
-    private static JsonObject summary(StreamPage.Summary stream) {
-        return new JsonObject()
-                .put("stream", stream.stream())
-                .put("partitionKey", stream.partitionKey())
-                .put("partition", stream.partition())
-                .put("lastVersion", stream.lastVersion())
-                .put("events", stream.events())
-                .put("lastChange", stream.lastChange().toString());
-    }
-
     /// {@return an event as a row of a list}
-    static JsonObject summary(RecordedEvent event) {
-        return new JsonObject()
+    static JsonFields summary(RecordedEvent event) {
+        return new JsonFields()
                 .put("id", event.id().toString())
                 .put("stream", event.stream())
                 .put("version", event.version())
@@ -155,12 +146,12 @@ final class EventQueries {
                         new String(beginning(event.data(), PREVIEW_BYTES), StandardCharsets.UTF_8));
     }
 
-    private static JsonObject content(ByteBuffer bytes) {
-        return JsonObject.of(
-                "size",
-                bytes.remaining(),
-                "base64",
-                Base64.getEncoder().encodeToString(beginning(bytes, CONTENT_BYTES_MAX)));
+    private static JsonFields content(ByteBuffer bytes) {
+        return new JsonFields()
+                .put("size", bytes.remaining())
+                .put(
+                        "base64",
+                        Base64.getEncoder().encodeToString(beginning(bytes, CONTENT_BYTES_MAX)));
     }
 
     private static byte[] beginning(ByteBuffer bytes, int lengthMax) {
@@ -169,7 +160,7 @@ final class EventQueries {
         return copy;
     }
 
-    private static JsonObject page(List<JsonObject> items, @Nullable JsonObject next) {
-        return JsonObject.of("items", items, "next", next);
+    private static JsonFields page(List<JsonFields> items, @Nullable JsonFields next) {
+        return new JsonFields().put("items", items).put("next", next);
     }
 }

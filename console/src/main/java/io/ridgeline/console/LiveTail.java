@@ -1,5 +1,6 @@
 package io.ridgeline.console;
 
+import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.EventHandler;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
@@ -7,7 +8,6 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Subscription;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ final class LiveTail implements EventHandler {
     private static final Duration LIFETIME = Duration.ofMinutes(30);
 
     private final HttpServerResponse response;
-    private final List<JsonObject> unsent = new ArrayList<>();
+    private final List<JsonFields> unsent = new ArrayList<>();
     private long omitted;
     private boolean isLive;
 
@@ -34,7 +34,7 @@ final class LiveTail implements EventHandler {
     /// Blocks until the browser has left or the subscription has ended.
     ///
     /// @return the last line
-    JsonObject run(RidgelineClient client, EventSelection selection) {
+    JsonFields run(RidgelineClient client, EventSelection selection) {
         long startNanos = System.nanoTime();
         try (Subscription subscription =
                 selection.subscribe(client).name("console-tail").fromEnd().start(this)) {
@@ -46,7 +46,7 @@ final class LiveTail implements EventHandler {
                     && !response.closed()
                     && System.nanoTime() - startNanos < LIFETIME.toNanos()) {
                 if (!response.writeQueueFull()) {
-                    response.write(nextLine().encode() + "\n");
+                    response.write(nextLine() + "\n");
                 }
                 Thread.sleep(INTERVAL);
             }
@@ -73,9 +73,12 @@ final class LiveTail implements EventHandler {
         isLive = true;
     }
 
-    private synchronized JsonObject nextLine() {
-        JsonObject line =
-                JsonObject.of("items", List.copyOf(unsent), "omitted", omitted, "live", isLive);
+    private synchronized JsonFields nextLine() {
+        JsonFields line =
+                new JsonFields()
+                        .put("items", List.copyOf(unsent))
+                        .put("omitted", omitted)
+                        .put("live", isLive);
         unsent.clear();
         return line;
     }

@@ -1,6 +1,6 @@
 package io.ridgeline.console;
 
-import io.ridgeline.client.LayoutStatus;
+import io.ridgeline.admin.PartitionNumbers;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -61,9 +61,7 @@ record Parameters(JsonObject json) {
 
     private static int partition(String text) {
         try {
-            return text.equals("system")
-                    ? LayoutStatus.SYSTEM_PARTITION
-                    : Integer.parseUnsignedInt(text);
+            return PartitionNumbers.parse(text);
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
                     "'%s' is not a partition; enter a number, or 'system'".formatted(text), e);
@@ -71,6 +69,10 @@ record Parameters(JsonObject json) {
     }
 
     List<Integer> partitions() {
-        return list("partitions").stream().map(Parameters::partition).toList();
+        List<String> names = list("partitions");
+        if (names.isEmpty()) {
+            throw new IllegalArgumentException("partitions is missing; enter a value");
+        }
+        return names.stream().map(Parameters::partition).toList();
     }
 }

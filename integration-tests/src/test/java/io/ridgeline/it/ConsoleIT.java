@@ -216,23 +216,23 @@ class ConsoleIT {
     @Tag("ci")
     void everyOperationHasADryRun() {
         Map.ofEntries(
-                        Map.entry("transfer", "n2 becomes the coordinator"),
+                        Map.entry("transfer", "n2 can take over partition 1"),
                         Map.entry("verify", "n3 intact"),
-                        Map.entry("sync", "n2 copies 0 entries"),
-                        Map.entry("drain", "goes out of service"),
-                        Map.entry("return", "returns to service"),
-                        Map.entry("rebuild", "copied anew"),
-                        Map.entry("add", "0 replicas move"),
+                        Map.entry("sync", "on n2 would copy 0 entries"),
+                        Map.entry("drain", "can be drained"),
+                        Map.entry("return", "can return"),
+                        Map.entry("rebuild", "would be deleted"),
+                        Map.entry("add", "no replica to move"),
                         Map.entry("replace", "n9"),
                         Map.entry("move", "n9"),
                         Map.entry("remove", "WOULD_LOSE_REDUNDANCY"),
-                        Map.entry("balance", "0 replicas move"),
-                        Map.entry("split", "continues half of the keys of 1"),
+                        Map.entry("balance", "no replica to move"),
+                        Map.entry("split", "partition 1 continues in"),
                         Map.entry("merge", "enter both numbers"),
-                        Map.entry("upgrade", "already use version"),
+                        Map.entry("upgrade", "use the newest version"),
                         Map.entry("skip", "the last sequence is"),
-                        Map.entry("recover", "\"steps\":[]"),
-                        Map.entry("rejoin", "no fenced replica"))
+                        Map.entry("recover", "COMMAND_REFUSED"),
+                        Map.entry("rejoin", "is not fenced"))
                 .forEach((operation, answer) ->
                         awaitAnswer(
                                 "",
@@ -252,8 +252,8 @@ class ConsoleIT {
                 admin,
                 "operation",
                 "{'operation':'transfer', 'partitions':'4, 5', 'node':'n3', 'execute':true}",
-                "Partition 4: n3 is the coordinator",
-                "Partition 5: n3 is the coordinator");
+                "n3 coordinates partition 4",
+                "n3 coordinates partition 5");
     }
 
     @Test
@@ -459,7 +459,7 @@ fetch(arguments[0], {method: 'POST', headers: {'X-Ridgeline-Console': 'true'},
         Browser browser = enterToken(admin, "operations?operation=balance");
         dryRun(browser);
         browser.press("#execute");
-        browser.awaitText("#outcome", "Done", "Layout version 1");
+        browser.awaitText("#outcome", "Done", " to move");
     }
 
     @Test
@@ -539,7 +539,7 @@ fetch(arguments[0], {method: 'POST', headers: {'X-Ridgeline-Console': 'true'},
         dryRun(browser);
         browser.type("#understood", " ");
         browser.press("#execute");
-        browser.awaitText("#outcome", "Done", "Partition 1: continues");
+        browser.awaitText("#outcome", "Done", "partition 1 continues");
         browser.press("nav [href$=overview]");
         browser.awaitText("#findings", "QUORUM_REDUCED");
     }

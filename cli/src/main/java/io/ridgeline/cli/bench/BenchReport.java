@@ -1,7 +1,8 @@
 package io.ridgeline.cli.bench;
 
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.admin.json.JsonLines;
 import io.ridgeline.api.v1.NodeDetails;
-import io.ridgeline.cli.json.JsonLines;
 import io.ridgeline.client.NodeStatus;
 import io.ridgeline.client.RidgelineClient;
 import java.io.ByteArrayOutputStream;
@@ -131,7 +132,7 @@ public final class BenchReport {
     public static String html(Map<String, Object> report) throws IOException {
         ByteArrayOutputStream json = new ByteArrayOutputStream();
         JsonLines lines = new JsonLines(json);
-        lines.fields(report);
+        lines.print(JsonFields.of(report));
         lines.flush();
         String uplot = resource("uplot-path.txt").strip();
         return resource("report.html")

@@ -1,7 +1,7 @@
 package io.ridgeline.cli.bench;
 
 import io.ridgeline.cli.bench.CommandsRow.Turn;
-import io.ridgeline.cli.load.PostgresUrl;
+import io.ridgeline.cli.command.PostgresUrl;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.ridgeline.cli.bench;
 
-import io.ridgeline.cli.load.PostgresUrl;
+import io.ridgeline.cli.command.PostgresUrl;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

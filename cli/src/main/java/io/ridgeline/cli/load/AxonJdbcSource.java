@@ -1,6 +1,7 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.cli.Uuids;
+import io.ridgeline.cli.command.PostgresUrl;
+import io.ridgeline.cli.command.Uuids;
 import io.ridgeline.client.EventData;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

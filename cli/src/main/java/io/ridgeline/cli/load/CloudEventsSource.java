@@ -2,7 +2,8 @@ package io.ridgeline.cli.load;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonToken;
-import io.ridgeline.cli.json.JsonText;
+import io.ridgeline.admin.json.JsonText;
+import io.ridgeline.cli.command.Timestamps;
 import io.ridgeline.client.EventData;
 import java.io.IOException;
 import java.io.InputStream;

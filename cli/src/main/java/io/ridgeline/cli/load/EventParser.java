@@ -2,8 +2,9 @@ package io.ridgeline.cli.load;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.ridgeline.cli.Uuids;
-import io.ridgeline.cli.json.JsonText;
+import io.ridgeline.admin.json.JsonText;
+import io.ridgeline.cli.command.Timestamps;
+import io.ridgeline.cli.command.Uuids;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Tag;
 import io.ridgeline.client.TransactionTag;

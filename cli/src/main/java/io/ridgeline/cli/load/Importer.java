@@ -1,7 +1,7 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.cli.CommandTally;
-import io.ridgeline.cli.UserError;
+import io.ridgeline.cli.output.CommandTally;
+import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;

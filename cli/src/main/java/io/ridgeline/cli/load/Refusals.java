@@ -1,6 +1,6 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.cli.CommandTally;
+import io.ridgeline.cli.output.CommandTally;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.load;
 
+import io.ridgeline.cli.command.Encodings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;

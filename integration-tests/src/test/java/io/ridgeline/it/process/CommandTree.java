@@ -1,7 +1,7 @@
 package io.ridgeline.it.process;
 
 import io.ridgeline.cli.Ridgeline;
-import io.ridgeline.cli.Terminal;
+import io.ridgeline.cli.output.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;

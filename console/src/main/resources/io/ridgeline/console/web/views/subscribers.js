@@ -11,8 +11,8 @@ function state({ stalledSeconds, lagSeconds }) {
 
 const position = (each) => html`
   <details>
-    <summary>${counted(each.position.length, 'partition')}</summary>
-    ${each.position.map(({ key, value }) => `${key}:${value}`).join(', ')}
+    <summary>${counted(Object.keys(each.position).length, 'partition')}</summary>
+    ${Object.entries(each.position).map(([key, value]) => `${key}:${value}`).join(', ')}
   </details>`;
 
 const COLUMNS = [

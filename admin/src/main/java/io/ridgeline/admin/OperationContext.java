@@ -1,0 +1,55 @@
+package io.ridgeline.admin;
+
+import io.ridgeline.client.ClusterHealth;
+import io.ridgeline.client.Operations;
+import io.ridgeline.client.QuorumRecovery;
+import io.ridgeline.client.RidgelineClient;
+import org.jspecify.annotations.Nullable;
+
+/// The cluster as the operations of one command or request see it. Its state is fetched once, since
+/// that takes seconds while a node is down. Not thread-safe.
+public final class OperationContext {
+    private final Operations operations;
+    private final boolean dryRun;
+    private @Nullable ClusterHealth health;
+    private @Nullable QuorumRecovery recovery;
+
+    /// Creates a context.
+    ///
+    /// @param dryRun whether the operations change nothing
+    public OperationContext(RidgelineClient client, boolean dryRun) {
+        this.operations = client.operations();
+        this.dryRun = dryRun;
+    }
+
+    Operations operations() {
+        return operations;
+    }
+
+    boolean dryRun() {
+        return dryRun;
+    }
+
+    ClusterHealth health() {
+        if (health == null) {
+            health = operations.health();
+        }
+        return health;
+    }
+
+    QuorumRecovery recovery() {
+        if (recovery == null) {
+            recovery = operations.recovery();
+        }
+        return recovery;
+    }
+
+    /// {@return a replica as its coordinator sees it}
+    ClusterHealth.Replica replica(int partition, String node) {
+        return health().replica(partition, node)
+                .orElseThrow(() ->
+                        OperationException.refused(
+                                "%s has no coordinator, or no replica on %s; see 'ridgeline status'"
+                                        .formatted(PartitionNumbers.name(partition), node)));
+    }
+}

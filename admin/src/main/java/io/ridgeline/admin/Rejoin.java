@@ -1,0 +1,71 @@
+package io.ridgeline.admin;
+
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.client.RecordedEvent;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Deletes the replicas of a node that were fenced by a recovery, so that it copies them anew.
+///
+/// @param events the number of exported events
+public record Rejoin(String node, List<Integer> partitions, long events, boolean rejoined)
+        implements OperationResult {
+    /// {@return the rejoin of a node, which has not run yet}
+    ///
+    /// @param partitions empty for all that are fenced on the node
+    public static Rejoin plan(OperationContext context, String node, List<Integer> partitions) {
+        List<Integer> fenced = context.recovery().fencedPartitions(node);
+        if (fenced.isEmpty() || !fenced.containsAll(partitions)) {
+            throw OperationException.refused(
+                    "nothing was changed: %s does not answer, or is not fenced there; see 'ridgeline status'"
+                            .formatted(node));
+        }
+        return new Rejoin(node, partitions.isEmpty() ? fenced : partitions, 0, false);
+    }
+
+    /// Reads the events that only these replicas have.
+    public Rejoin export(OperationContext context, Consumer<RecordedEvent> sink) {
+        long exported = 0;
+        for (int partition : partitions) {
+            exported += context.recovery().export(partition, node, sink);
+        }
+        return new Rejoin(node, partitions, exported, false);
+    }
+
+    /// Deletes the replicas, also with events that were not exported.
+    public Rejoin run(OperationContext context) {
+        if (!context.dryRun()) {
+            partitions.forEach(partition -> context.recovery().rejoin(partition, node));
+        }
+        return new Rejoin(node, partitions, events, !context.dryRun());
+    }
+
+    /// Deletes the replicas, unless they have the last copy of an event.
+    public Rejoin runWithoutLoss(OperationContext context) {
+        long unique = export(context, _ -> {}).events;
+        if (unique > 0) {
+            throw OperationException.refused(
+                    "only this replica has %,d events; export them with 'ridgeline partition rejoin'"
+                            .formatted(unique));
+        }
+        return run(context);
+    }
+
+    @Override
+    public String describe() {
+        String names = PartitionNumbers.format(partitions);
+        return rejoined
+                ? "%s has deleted its old replicas of %s".formatted(node, names)
+                : "%s would export %,d events, and delete its replicas of %s"
+                        .formatted(node, events, names);
+    }
+
+    @Override
+    public JsonFields toJson() {
+        return new JsonFields()
+                .put("rejoined", rejoined)
+                .put("node", node)
+                .put("partitions", partitions, Integer::toUnsignedLong)
+                .put("exportedEvents", events);
+    }
+}

@@ -1,0 +1,169 @@
+package io.ridgeline.cli.backup;
+
+import io.ridgeline.cli.command.CommonOptions;
+import io.ridgeline.cli.command.ConsentOption;
+import io.ridgeline.cli.command.ServerOptions;
+import io.ridgeline.cli.output.CommandTally;
+import io.ridgeline.cli.output.Progress;
+import io.ridgeline.cli.output.Table;
+import io.ridgeline.client.RidgelineClient;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+        name = "backup",
+        description = "Save a running cluster to a folder, and check its backups.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            BackupCommand.Create.class,
+            BackupCommand.ListBackups.class,
+            BackupCommand.Verify.class
+        })
+public final class BackupCommand {
+    @Mixin CommonOptions common = new CommonOptions();
+
+    private static Map<String, Object> fields(Backup backup) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("backup", backup.number());
+        fields.put("time", backup.time());
+        fields.put("cluster", backup.cluster());
+        fields.put("partitions", backup.points().size());
+        fields.put("foundingPartitions", backup.lineage().founding().size());
+        fields.put("events", backup.events());
+        fields.put("addedEvents", backup.addedEvents());
+        fields.put("addedBytes", backup.addedBytes());
+        fields.put("position", backup.position());
+        return fields;
+    }
+
+    @Command(
+            name = "create",
+            description = "Save all events that were acknowledged so far.",
+            footer = {
+                "",
+                "Copies only the events that the folder lacks. If it is interrupted, repeat it."
+            })
+    static final class Create extends BackupSubcommand {
+        @Mixin ServerOptions server = new ServerOptions();
+
+        @Override
+        void run(BackupFolder folder, Progress progress) throws IOException {
+            BackupWriter.Result result;
+            try (RidgelineClient client = server.connectPatiently(terminal())) {
+                result = BackupWriter.create(client, folder, counter(progress));
+            }
+            progress.close();
+            Backup backup = result.backup();
+            if (common.json) {
+                Map<String, Object> fields = fields(backup);
+                fields.put("copiedEvents", counted());
+                fields.put("silentNodes", result.silentNodes());
+                fields.putAll(
+                        CommandTally.of("events are saved", backup.events(), List.of()).fields());
+                printJson(fields);
+                return;
+            }
+            terminal()
+                    .line(
+                            "backup %d of %s is complete: %,d events, of which %,d are new (%,d bytes)"
+                                    .formatted(
+                                            backup.number(),
+                                            backup.time(),
+                                            backup.events(),
+                                            backup.addedEvents(),
+                                            backup.addedBytes()));
+            if (!result.silentNodes().isEmpty()) {
+                terminal()
+                        .line(
+                                "It has all events, but no time marks from %s; see 'ridgeline status'."
+                                        .formatted(String.join(", ", result.silentNodes())));
+            }
+        }
+    }
+
+    @Command(name = "list", description = "List the backups in a folder. Needs no cluster.")
+    static final class ListBackups extends BackupSubcommand {
+        @Override
+        void run(BackupFolder folder, Progress progress) {
+            BackupChain chain = new BackupChain(folder);
+            progress.close();
+            chain.incomplete()
+                    .ifPresent(problem -> terminal().warn(ConsentOption.INCOMPLETE, problem));
+            if (common.json) {
+                chain.backups().forEach(backup -> printJson(fields(backup)));
+            } else if (!chain.backups().isEmpty()) {
+                Table table = new Table("backup", "time", "events", "new events", "new bytes");
+                for (Backup backup : chain.backups()) {
+                    table.row(
+                            backup.number(),
+                            backup.time(),
+                            "%,d".formatted(backup.events()),
+                            "%,d".formatted(backup.addedEvents()),
+                            "%,d".formatted(backup.addedBytes()));
+                }
+                terminal().print(table);
+            }
+            // Reports a damaged manifest after the backups before it.
+            Backup newest = chain.newest();
+            if (!common.json) {
+                terminal()
+                        .line(
+                                "cluster %s, %d founding partitions"
+                                        .formatted(
+                                                newest.cluster(),
+                                                newest.lineage().founding().size()));
+            }
+        }
+    }
+
+    @Command(
+            name = "verify",
+            description =
+                    "Read all backups in a folder, and check checksums and sequences. Needs no cluster.")
+    static final class Verify extends BackupSubcommand {
+        @Mixin ConsentOption consent = new ConsentOption();
+
+        @Override
+        void run(BackupFolder folder, Progress progress) {
+            BackupChain chain = new BackupChain(folder);
+            progress.next("events verified");
+            List<String> problems = chain.verify(progress::add);
+            progress.close();
+            CommandTally tally =
+                    CommandTally.of(
+                            "files are intact",
+                            chain.expectedFiles(),
+                            Stream.concat(problems.stream(), chain.incomplete().stream())
+                                    .map(problem -> new CommandTally.Shortfall(1, problem))
+                                    .toList());
+            if (!problems.isEmpty()) {
+                throw tally.toError(
+                        BackupException.Code.BACKUP_DAMAGED.name(),
+                        tally.describe(),
+                        Map.of("files", problems.size()));
+            }
+            consent.require(tally, terminal());
+            Backup newest = chain.newest();
+            if (common.json) {
+                Map<String, Object> fields = fields(newest);
+                fields.put("intact", true);
+                fields.putAll(tally.fields());
+                printJson(fields);
+            } else {
+                terminal()
+                        .line(
+                                "all %sbackups are intact; the newest is backup %d of %s, with %,d events"
+                                        .formatted(
+                                                tally.isComplete() ? "" : "complete ",
+                                                newest.number(),
+                                                newest.time(),
+                                                newest.events()));
+            }
+        }
+    }
+}

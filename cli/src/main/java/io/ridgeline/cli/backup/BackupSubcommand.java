@@ -1,0 +1,53 @@
+package io.ridgeline.cli.backup;
+
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.cli.command.Subcommand;
+import io.ridgeline.cli.output.Progress;
+import io.ridgeline.cli.output.UserError;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import picocli.CommandLine.Parameters;
+
+/// A command that works with a backup folder.
+abstract class BackupSubcommand extends Subcommand {
+
+    @Parameters(
+            paramLabel = "FOLDER",
+            description = "The folder with the backups of one cluster, on this machine.")
+    Path path = Path.of("");
+
+    private final AtomicLong events = new AtomicLong();
+
+    /// @param progress must be closed before anything is printed
+    abstract void run(BackupFolder folder, Progress progress) throws IOException;
+
+    @Override
+    public final Integer call() throws IOException {
+        try (Progress progress = Progress.start(terminal(), !common.json, "events")) {
+            run(new BackupFolder(path), progress);
+            return 0;
+        } catch (BackupException e) {
+            throw new UserError(e.code().name(), String.valueOf(e.getMessage()), Map.of());
+        }
+    }
+
+    /// {@return a counter of copied events, which shows the progress}
+    final LongConsumer counter(Progress progress) {
+        progress.next("events copied");
+        return more -> {
+            events.addAndGet(more);
+            progress.add(more);
+        };
+    }
+
+    final long counted() {
+        return events.get();
+    }
+
+    final void printJson(Map<String, Object> fields) {
+        terminal().json(JsonFields.of(fields));
+    }
+}

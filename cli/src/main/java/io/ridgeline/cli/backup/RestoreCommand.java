@@ -1,0 +1,164 @@
+package io.ridgeline.cli.backup;
+
+import io.ridgeline.cli.command.ConsentOption;
+import io.ridgeline.cli.command.Converters;
+import io.ridgeline.cli.command.ServerOptions;
+import io.ridgeline.cli.command.TimeOptions;
+import io.ridgeline.cli.events.IncompleteTransactions;
+import io.ridgeline.cli.output.CommandTally;
+import io.ridgeline.cli.output.Progress;
+import io.ridgeline.client.Position;
+import io.ridgeline.client.RidgelineClient;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "restore",
+        description = "Restore a backup into a new cluster.",
+        footer = {
+            "",
+            "The cluster needs as many partitions as the original one was founded with, and must have no events. Splits and merges are repeated. It refuses clients until the restore is finished. If the command is interrupted, repeat it.",
+            "",
+            "It changes nothing if events cannot be brought back, a transaction over several keys would be cut, or the newest backup is incomplete, unless --accept-incomplete is given."
+        })
+public final class RestoreCommand extends BackupSubcommand {
+    @Mixin ServerOptions server = new ServerOptions();
+
+    @Option(
+            names = "--backup",
+            paramLabel = "N",
+            description = "Restore this backup instead of the newest.")
+    @Nullable Integer number;
+
+    @Option(
+            names = "--to-time",
+            paramLabel = "TIME",
+            converter = Converters.Time.class,
+            description =
+                    "Restore the events that the servers had confirmed by then, as in 2026-03-01T18:00Z or 2026-03-01T19:00:30+01:00.")
+    TimeOptions.@Nullable Value time;
+
+    @Mixin TimeOptions times = new TimeOptions();
+    @Mixin ConsentOption consent = new ConsentOption();
+
+    @Option(
+            names = "--to-position",
+            paramLabel = "POSITION",
+            converter = Converters.Positions.class,
+            description =
+                    "Restore the events up to a position in all partitions, such as a checkpoint.")
+    @Nullable Position position;
+
+    @Option(
+            names = "--approximate",
+            description = "With --to-time: end earlier where time marks are missing.")
+    boolean approximate;
+
+    @Option(
+            names = "--dry-run",
+            description = "Check the backup and the cluster, and change nothing.")
+    boolean dryRun;
+
+    @Override
+    void run(BackupFolder folder, Progress progress) {
+        BackupChain chain = new BackupChain(folder);
+        RestorePlan plan = plan(chain);
+        IncompleteTransactions cut;
+        CommandTally tally;
+        try (RidgelineClient client = server.connectPatiently(terminal())) {
+            Restorer restorer = new Restorer(client, folder, plan);
+            restorer.check();
+            progress.next("events checked");
+            RestoreGaps gaps = RestoreGaps.find(folder, plan, progress::add);
+            cut = new IncompleteTransactions(gaps.cutTransactions());
+            tally = tally(chain, plan, gaps, cut);
+            if (!dryRun) {
+                progress.printing(() -> consent.require(tally, terminal()));
+                restorer.restore(counter(progress));
+            }
+        }
+        progress.close();
+        print(plan, tally, cut);
+        if (dryRun) {
+            terminal().flush();
+            consent.require(tally, terminal());
+        }
+    }
+
+    private CommandTally tally(
+            BackupChain chain, RestorePlan plan, RestoreGaps gaps, IncompleteTransactions cut) {
+        List<CommandTally.Shortfall> missing = cut.missingEvents();
+        long expected =
+                plan.events() + missing.stream().mapToLong(CommandTally.Shortfall::count).sum();
+        if (gaps.purgedEvents() > 0) {
+            missing.addFirst(
+                    new CommandTally.Shortfall(
+                            gaps.purgedEvents(),
+                            "%,d events, such as %s, were purged after a later trim, before they were saved; a backup from before that trim may have them"
+                                    .formatted(gaps.purgedEvents(), gaps.examplePurged())));
+        }
+        chain.unusable()
+                .ifPresent(problem -> {
+                    if (number == null && time == null && position == null) {
+                        missing.addFirst(
+                                new CommandTally.Shortfall(
+                                        0,
+                                        problem
+                                                + "; --backup %d restores the one before it"
+                                                        .formatted(plan.backup().number())));
+                    } else {
+                        terminal()
+                                .warn(
+                                        ConsentOption.INCOMPLETE,
+                                        "events that were skipped later may reappear: " + problem);
+                    }
+                });
+        return CommandTally.of("events can be restored", expected, missing);
+    }
+
+    private void print(RestorePlan plan, CommandTally tally, IncompleteTransactions cut) {
+        if (common.json) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("restored", !dryRun);
+            fields.put("backup", plan.backup().number());
+            fields.put("events", tally.done());
+            fields.put("copiedEvents", counted());
+            fields.put("position", plan.position());
+            fields.put("incompleteTransactions", cut.toJson());
+            fields.putAll(tally.fields());
+            printJson(fields);
+        } else {
+            terminal()
+                    .line(
+                            "%s %,d of the %,d events in backup %d"
+                                    .formatted(
+                                            dryRun ? "would restore" : "restored",
+                                            tally.done(),
+                                            plan.backup().events(),
+                                            plan.backup().number()));
+            terminal().line("checkpoints remain valid up to " + plan.position());
+            cut.print(terminal());
+        }
+    }
+
+    private RestorePlan plan(BackupChain chain) {
+        if (Stream.of(number, time, position).filter(Objects::nonNull).count() > 1) {
+            throw usage("give only one of --backup, --to-time and --to-position");
+        } else if (time != null) {
+            return RestorePlan.toTime(
+                    chain, times.resolve("--to-time", time, terminal()), approximate);
+        } else if (approximate) {
+            throw usage("--approximate needs --to-time");
+        } else if (position != null) {
+            return RestorePlan.toPosition(chain, position);
+        }
+        return RestorePlan.of(chain, number == null ? chain.newest() : chain.get(number));
+    }
+}

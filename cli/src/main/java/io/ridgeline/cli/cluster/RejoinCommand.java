@@ -1,0 +1,96 @@
+package io.ridgeline.cli.cluster;
+
+import io.ridgeline.admin.OperationContext;
+import io.ridgeline.admin.Rejoin;
+import io.ridgeline.admin.json.JsonLines;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "rejoin",
+        description = "Let a node join partitions again that were recovered without it.",
+        footer = {
+            "",
+            "Exports the events that only this node has, and then deletes its replicas. Review the file, and append its events with 'ridgeline import' if you want them."
+        })
+final class RejoinCommand extends PartitionSubcommand {
+    @Parameters(paramLabel = "PARTITION", description = "The numbers of the partitions.")
+    List<String> partitions = new ArrayList<>();
+
+    @Option(names = "--all", description = "All partitions that are fenced on the node.")
+    boolean all;
+
+    @Option(
+            names = "--node",
+            paramLabel = "NODE",
+            required = true,
+            description = "The node that has returned.")
+    String node = "";
+
+    @Option(
+            names = "--export",
+            paramLabel = "FILE",
+            description = "A new file for the events that only this node has.")
+    @Nullable Path file;
+
+    @Option(
+            names = "--discard-events",
+            description =
+                    "Delete these events without an export, for example if they cannot be read.")
+    boolean discards;
+
+    @Override
+    int run(OperationContext context) throws IOException {
+        List<Integer> named = numbers(partitions, all);
+        if (!dryRun && discards == (file != null)) {
+            throw usage("use either --export FILE or --discard-events");
+        }
+        Rejoin plan = Rejoin.plan(context, node, named);
+        if (dryRun) {
+            print("", plan.export(context, _ -> {}));
+        } else if (file == null) {
+            print("rejoined", plan.run(context));
+        } else {
+            Rejoin done = save(context, plan, file).run(context);
+            print(
+                    "rejoined",
+                    "%s; %,d events that only it had are in %s"
+                            .formatted(done.describe(), done.events(), file),
+                    done.toJson());
+        }
+        return 0;
+    }
+
+    /// The file will be the last copy, so it never replaces another export, and is synced.
+    private Rejoin save(OperationContext context, Rejoin plan, Path path) throws IOException {
+        try (FileChannel channel =
+                        FileChannel.open(
+                                path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+                FileChannel folder = FileChannel.open(path.toAbsolutePath().resolveSibling("."))) {
+            JsonLines lines = new JsonLines(Channels.newOutputStream(channel));
+            try {
+                return plan.export(context, lines::event);
+            } finally {
+                lines.flush();
+                channel.force(true);
+                folder.force(true);
+            }
+        } catch (FileAlreadyExistsException e) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    path + " exists, and may hold an earlier export; choose another file",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package io.ridgeline.cli.cluster;
+
+import io.ridgeline.admin.PartitionNumbers;
+import io.ridgeline.admin.json.ClientJson;
+import io.ridgeline.cli.command.ClientCommand;
+import io.ridgeline.cli.output.Style;
+import io.ridgeline.cli.output.Table;
+import io.ridgeline.cli.output.Terminal;
+import io.ridgeline.client.ClusterHealth;
+import io.ridgeline.client.NodeStatus;
+import io.ridgeline.client.RidgelineClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "status",
+        description = "Print the state of a node, and of the cluster as it sees it.")
+public final class StatusCommand extends ClientCommand {
+
+    @Option(names = "--watch", description = "Update the output every second until stopped.")
+    boolean watch;
+
+    @Override
+    public Integer call() {
+        Terminal terminal = terminal();
+        try (RidgelineClient client = connect()) {
+            NodeStatus status = client.status();
+            print(status, findings(client, status), terminal);
+            while (watch && !Thread.currentThread().isInterrupted()) {
+                terminal.flush();
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+                status = client.status();
+                List<ClusterHealth.Finding> findings = findings(client, status);
+                if (terminal.outIsTerminal() && !common.json) {
+                    terminal.clearScreen();
+                }
+                print(status, findings, terminal);
+            }
+        }
+        return 0;
+    }
+
+    private static List<ClusterHealth.Finding> findings(RidgelineClient client, NodeStatus status) {
+        // A node that is starting knows neither members nor partitions.
+        return status.members().isEmpty() ? List.of() : client.operations().health().findings();
+    }
+
+    /// Prints one line for equal findings of several partitions.
+    private static void print(List<ClusterHealth.Finding> findings, Terminal terminal) {
+        Map<ClusterHealth.Finding, List<Integer>> grouped = new LinkedHashMap<>();
+        for (ClusterHealth.Finding each : findings) {
+            grouped.computeIfAbsent(
+                            new ClusterHealth.Finding(0, each.node(), each.code(), each.message()),
+                            _ -> new ArrayList<>())
+                    .add(each.partition());
+        }
+        grouped.forEach((finding, partitions) -> {
+            String code = finding.code().toLowerCase(Locale.ROOT).replace('_', ' ');
+            String label =
+                    finding.node().isEmpty()
+                            ? code
+                            : "degraded (%s) on %s".formatted(code, finding.node());
+            terminal.line(
+                    terminal.outStyle().warning(label + ": ")
+                            + PartitionNumbers.format(partitions)
+                            + ": "
+                            + finding.message());
+        });
+    }
+
+    private void print(NodeStatus status, List<ClusterHealth.Finding> findings, Terminal terminal) {
+        if (common.json) {
+            terminal.json(ClientJson.of(status, findings));
+            return;
+        }
+        Style style = terminal.outStyle();
+        terminal.line(
+                "node "
+                        + style.name(status.node())
+                        + " of cluster "
+                        + style.name(status.cluster())
+                        + ", version "
+                        + status.version()
+                        + ", "
+                        + (status.ready() ? style.good("ready") : style.bad("not ready")));
+        status.warnings().forEach(warning -> terminal.line(style.bad("warning: ") + warning));
+        terminal.line("");
+        Table members = new Table("member", "state", "up", "clients at", "protocol");
+        for (NodeStatus.Member member : status.members()) {
+            members.row(
+                    member.node(),
+                    member.state(),
+                    member.startedAt().map(StatusCommand::age).orElse("-"),
+                    member.clientAddress().isEmpty() ? "-" : member.clientAddress(),
+                    member.protocol().map(StatusCommand::protocol).orElse("-"));
+        }
+        terminal.print(members);
+        terminal.line("");
+        Table partitions =
+                new Table(
+                        "partition",
+                        "coordinator",
+                        "epoch",
+                        "events",
+                        "unconfirmed",
+                        "role here",
+                        "replicas");
+        long events = 0;
+        for (NodeStatus.Partition partition : status.partitions()) {
+            events += partition.watermark() + 1;
+            partitions.row(
+                    Integer.toUnsignedString(partition.partition()),
+                    partition.coordinator().isEmpty() ? "-" : partition.coordinator(),
+                    partition.epoch(),
+                    "%,d".formatted(partition.watermark() + 1),
+                    partition.unconfirmedEntries(),
+                    partition.role().toLowerCase(Locale.ROOT),
+                    String.join(" ", partition.replicas())
+                            + (partition.children().isEmpty()
+                                    ? ""
+                                    : " (" + PartitionNumbers.state(partition.children()) + ")"));
+        }
+        terminal.print(partitions);
+        long ended = status.partitions().stream().filter(it -> !it.children().isEmpty()).count();
+        terminal.line(
+                "%,d events in %,d partitions".formatted(events, status.partitions().size())
+                        + (ended == 0 ? "" : ", %,d of them ended".formatted(ended)));
+        print(findings, terminal);
+        soleCoordinator(status)
+                .filter(_ -> findings.isEmpty())
+                .ifPresent(node ->
+                        terminal.line(
+                                style.dim(
+                                        node
+                                                + " coordinates all partitions. If it is the bottleneck, spread them with 'ridgeline balance'.")));
+        if (terminal.outIsTerminal()) {
+            terminal.line(
+                    style.dim("For latencies, disks and subscribers, run 'ridgeline health'."));
+        }
+    }
+
+    /// {@return the node that coordinates all partitions, although others could share them}
+    private static Optional<String> soleCoordinator(NodeStatus status) {
+        List<NodeStatus.Partition> open =
+                status.partitions().stream().filter(each -> each.children().isEmpty()).toList();
+        List<String> coordinators =
+                open.stream().map(NodeStatus.Partition::coordinator).distinct().toList();
+        return open.size() > 1 && coordinators.size() == 1 && open.getFirst().replicas().size() > 1
+                ? Optional.of(coordinators.getFirst()).filter(node -> !node.isEmpty())
+                : Optional.empty();
+    }
+
+    /// Describes the protocol version in use, and the range that the member supports.
+    private static String protocol(NodeStatus.Protocol protocol) {
+        if (protocol.min() == protocol.max() && protocol.used() == protocol.min()) {
+            return Integer.toString(protocol.used());
+        }
+        String range =
+                protocol.min() == protocol.max()
+                        ? Integer.toString(protocol.min())
+                        : protocol.min() + "-" + protocol.max();
+        return protocol.used() == 0 ? "none of " + range : protocol.used() + " of " + range;
+    }
+
+    private static String age(Instant startedAt) {
+        Duration age = Duration.between(startedAt, Instant.now());
+        if (age.toDays() > 0) {
+            return age.toDays() + "d " + age.toHoursPart() + "h";
+        } else if (age.toHours() > 0) {
+            return age.toHours() + "h " + age.toMinutesPart() + "m";
+        }
+        return age.toMinutes() > 0
+                ? age.toMinutes() + "m " + age.toSecondsPart() + "s"
+                : Math.max(0, age.toSeconds()) + "s";
+    }
+}

@@ -1,0 +1,86 @@
+package io.ridgeline.cli.command;
+
+import io.ridgeline.cli.output.Terminal;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/// The options of every command that reads times.
+public final class TimeOptions {
+    /// A year or another short number, which is hardly meant as seconds since 1970.
+    private static final Pattern SHORT_NUMBER = Pattern.compile("[1-9][0-9]{0,7}");
+
+    @Spec(Spec.Target.MIXEE)
+    CommandSpec spec = CommandSpec.create();
+
+    @Option(
+            names = "--zone",
+            paramLabel = "ZONE",
+            description = "The time zone of timestamps without one: UTC, +02:00 or Europe/Berlin.")
+    @Nullable String zone;
+
+    @Option(
+            names = "--time-unit",
+            paramLabel = "s|ms|us|ns",
+            description = "The unit of numeric timestamps since 1970 (default: detected by size).")
+    @Nullable String unit;
+
+    /// The value of an option, whose meaning depends on these options.
+    public record Value(String text) {}
+
+    /// {@return the reader for the times in a file, which need not come from this machine}
+    public Timestamps ofFiles() {
+        return timestamps(null);
+    }
+
+    /// {@return the time in an option} Without a zone, it is in that of this machine, and the user
+    /// is told.
+    public Instant resolve(String option, Value value, Terminal terminal) {
+        String text = value.text().strip();
+        if (unit == null && SHORT_NUMBER.matcher(text).matches()) {
+            throw wrong(
+                    "%s: '%s' is not a time; write a date as 2026-12-24, or add --time-unit for a number since 1970"
+                            .formatted(option, text));
+        }
+        try {
+            ZoneId local = ZoneId.systemDefault();
+            Instant time = timestamps(local).parse(text);
+            if (zone == null && Timestamps.lacksZone(text)) {
+                terminal.warn(
+                        "LOCAL_TIME",
+                        "%s %s is taken as %s, in the time zone of this machine (%s); --zone chooses another"
+                                .formatted(option, text, time, local));
+            }
+            return time;
+        } catch (DateTimeException e) {
+            throw wrong(option + ": " + e.getMessage());
+        }
+    }
+
+    private Timestamps timestamps(@Nullable ZoneId otherwise) {
+        ZoneId region;
+        try {
+            region = zone == null ? otherwise : ZoneId.of(zone);
+        } catch (DateTimeException _) {
+            throw wrong(
+                    "--zone must be a time zone such as UTC, +02:00 or Europe/Berlin: '"
+                            + zone
+                            + "'");
+        }
+        try {
+            return new Timestamps(region, unit == null ? null : Timestamps.unit(unit));
+        } catch (IllegalArgumentException _) {
+            throw wrong("--time-unit must be s, ms, us or ns: '" + unit + "'");
+        }
+    }
+
+    private ParameterException wrong(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+}

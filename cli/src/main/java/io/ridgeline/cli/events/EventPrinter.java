@@ -1,0 +1,33 @@
+package io.ridgeline.cli.events;
+
+import io.ridgeline.admin.json.JsonLines;
+import io.ridgeline.cli.output.Terminal;
+import io.ridgeline.client.RecordedEvent;
+
+/// Prints events as JSON or for people.
+final class EventPrinter {
+    private final Terminal terminal;
+    private final boolean json;
+    private final JsonLines lines;
+    private final EventFormatter text;
+
+    EventPrinter(Terminal terminal, boolean json) {
+        this.terminal = terminal;
+        this.json = json;
+        this.lines = new JsonLines(terminal.out());
+        this.text = new EventFormatter(terminal.outStyle());
+    }
+
+    void print(RecordedEvent event) {
+        if (json) {
+            lines.event(event);
+        } else {
+            terminal.line(text.of(event));
+        }
+    }
+
+    void flush() {
+        lines.flush();
+        terminal.flush();
+    }
+}

@@ -1,0 +1,76 @@
+package io.ridgeline.cli.events;
+
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.cli.command.ClientCommand;
+import io.ridgeline.cli.output.UserError;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.StreamRange;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "trim",
+        description = "Delete the oldest events of a stream.",
+        footer = {
+            "",
+            "This cannot be undone. Subscribers that lag do not get the deleted events. The versions of the stream continue."
+        })
+public final class TrimCommand extends ClientCommand {
+
+    @Parameters(paramLabel = "STREAM", description = "The stream.")
+    String stream = "";
+
+    @Option(
+            names = "--partition-key",
+            paramLabel = "K",
+            description = "The partition key of the stream, if it is not the stream itself.")
+    String partitionKey = "";
+
+    @Option(names = "--up-to", paramLabel = "VERSION", description = "The last version to delete.")
+    long upTo = -1;
+
+    @Option(names = "--keep-last", paramLabel = "N", description = "The number of events to keep.")
+    long keepLast = -1;
+
+    @Option(names = "--yes", description = "Do not ask.")
+    boolean yes;
+
+    @Override
+    public Integer call() {
+        if ((upTo < 0) == (keepLast < 0)) {
+            throw usage("one of --up-to and --keep-last is needed, with a number from 0");
+        }
+        try (RidgelineClient client = connect()) {
+            StreamRange before = client.range(stream, partitionKey);
+            if (before.lastVersion() < 0) {
+                throw new UserError(
+                        "NOT_FOUND",
+                        "stream '" + stream + "' has no events; check its name and --partition-key",
+                        Map.of("stream", stream));
+            }
+            // A fixed version, so that exactly the events in the question are deleted.
+            long last =
+                    upTo < 0
+                            ? before.lastVersion() - keepLast
+                            : Math.min(upTo, before.lastVersion());
+            long deleted = Math.max(0, last + 1 - before.firstVersion());
+            if (deleted > 0) {
+                if (!yes) {
+                    requireConsent(
+                            "delete %,d of the %,d events of '%s' for good"
+                                    .formatted(deleted, before.count(), stream),
+                            "nothing was deleted");
+                }
+                client.trim(stream).partitionKey(partitionKey).upTo(last).send();
+            }
+            long firstVersion = before.firstVersion() + deleted;
+            print(
+                    "trimmed",
+                    "%,d events; the stream begins at version %d".formatted(deleted, firstVersion),
+                    new JsonFields().put("deleted", deleted).put("firstVersion", firstVersion));
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,236 @@
+package io.ridgeline.cli.load;
+
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.cli.command.ClientCommand;
+import io.ridgeline.cli.command.ConsentOption;
+import io.ridgeline.cli.command.InputFiles;
+import io.ridgeline.cli.command.TimeOptions;
+import io.ridgeline.cli.command.Timestamps;
+import io.ridgeline.cli.output.CommandTally;
+import io.ridgeline.cli.output.Progress;
+import io.ridgeline.cli.output.Style;
+import io.ridgeline.cli.output.Terminal;
+import io.ridgeline.cli.output.TerminalText;
+import io.ridgeline.client.RidgelineClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "import",
+        description = "Append events from JSON, or from another event store.",
+        footer = {
+            "",
+            "Without --from, the input is like the output of 'read --all --json'.",
+            "An event is an object with stream, type and data, and optionally id, "
+                    + "metadata, tags, timestamp, contentType, schemaId and partitionKey. Write one "
+                    + "per line, or an array.",
+            "An event without an id gets one from its content and the number of equal "
+                    + "events before it. So importing the same input again adds only new events, "
+                    + "even if it has grown.",
+            "The events of a stream keep their order. A stream that was trimmed before its export keeps its versions, which needs the right to trim.",
+            "In an export of release 96c591a, null means empty data or metadata. Import it with --from export-96c591a.",
+            "With --from, all events are read back and compared with the source. The password of a database can be in PGPASSWORD."
+        })
+public final class ImportCommand extends ClientCommand {
+    private static final String STANDARD_INPUT = "-";
+
+    @Parameters(
+            paramLabel = "FILE|URL|-",
+            arity = "0..1",
+            defaultValue = STANDARD_INPUT,
+            description = "The file (default: standard input), or the URL of the other store.")
+    String file = STANDARD_INPUT;
+
+    @Option(
+            names = "--from",
+            paramLabel = "KIND",
+            description =
+                    "The kind of source: axon-jdbc, kurrentdb, cloudevents or export-96c591a.")
+    @Nullable String from;
+
+    @Option(
+            names = "--table",
+            paramLabel = "NAME",
+            description = "For axon-jdbc: the table of events (${DEFAULT-VALUE}).")
+    String table = "domain_event_entry";
+
+    @Option(
+            names = "--context",
+            paramLabel = "NAME",
+            description = "For axon-jdbc: the context of the application (${DEFAULT-VALUE}).")
+    String context = "axon";
+
+    @Option(
+            names = "--batch",
+            paramLabel = "N",
+            defaultValue = "500",
+            description = "The maximum number of events per transaction (${DEFAULT-VALUE}).")
+    int batch = 500;
+
+    @Option(
+            names = "--stream-name",
+            paramLabel = "TEMPLATE",
+            description =
+                    "For cloudevents: the stream, from attributes, such as '{source}/{subject}' (${DEFAULT-VALUE}).")
+    String streamName = CloudEventsSource.SUBJECT;
+
+    @Option(
+            names = "--renumber",
+            description =
+                    "Let trimmed streams of an export begin at version 0, which needs no right to trim.")
+    boolean renumbers;
+
+    @Option(
+            names = "--dry-run",
+            description = "Change nothing; list all events that would be refused.")
+    boolean dryRun;
+
+    @Mixin TimeOptions times = new TimeOptions();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (batch < 1 || batch > Importer.BATCH_MAX) {
+            throw usage("--batch must be a number from 1 to " + Importer.BATCH_MAX + ": " + batch);
+        }
+        Timestamps timestamps = times.ofFiles();
+        if (!streamName.equals(CloudEventsSource.SUBJECT) && !"cloudevents".equals(from)) {
+            throw usage("--stream-name needs --from cloudevents");
+        }
+        if (context.isEmpty()) {
+            throw usage("--context must not be empty");
+        }
+        String fileName = file.equals(STANDARD_INPUT) ? "standard input" : file;
+        // Messages do not name a URL, which may contain a password.
+        switch (from) {
+            case null -> run(new EventParser(openFile(), timestamps), fileName, fileSize());
+            case "export-96c591a" ->
+                    run(EventParser.withNullAsEmpty(openFile(), timestamps), fileName, fileSize());
+            case "cloudevents" ->
+                    run(
+                            new CloudEventsSource(openFile(), timestamps, streamName),
+                            fileName,
+                            fileSize());
+            case "axon-jdbc" ->
+                    run(
+                            new AxonJdbcSource(
+                                    file, terminal().environment("PGPASSWORD", ""), table, context),
+                            table,
+                            -1);
+            case "kurrentdb" -> run(new KurrentDbSource(file), "KurrentDB", -1);
+            default ->
+                    throw usage(
+                            "--from must be axon-jdbc, kurrentdb, cloudevents or export-96c591a: '"
+                                    + from
+                                    + "'");
+        }
+        return 0;
+    }
+
+    private InputStream openFile() throws IOException {
+        return file.equals(STANDARD_INPUT) ? terminal().in() : InputFiles.open(Path.of(file));
+    }
+
+    /// {@return the size in bytes; -1 if it is not known}
+    private long fileSize() throws IOException {
+        return file.equals(STANDARD_INPUT) || !Files.isRegularFile(Path.of(file))
+                ? -1
+                : Files.size(Path.of(file));
+    }
+
+    private void run(EventSource source, String name, long size)
+            throws IOException, InterruptedException {
+        Terminal terminal = terminal();
+        long started = System.nanoTime();
+        // Streams of KurrentDB have always begun at version 0 here.
+        Importer.Settings settings =
+                new Importer.Settings(
+                        batch,
+                        server.timeout,
+                        dryRun,
+                        !renumbers && !(source instanceof KurrentDbSource));
+        Importer.Result result;
+        ImportCheck check;
+        try (source;
+                RidgelineClient client = connect();
+                Progress progress = Progress.start(terminal, !common.json, "events read")) {
+            check = from == null || dryRun ? null : new ImportCheck(client);
+            LongConsumer show =
+                    events ->
+                            progress.set(
+                                    size <= 0 ? -1 : (double) source.takenBytes() / size, events);
+            result = new Importer(client, name, settings, source, check, show).run();
+        }
+        result.warnings().forEach(warning -> terminal.warn("IMPORT_DIFFERS", warning));
+        print(result, check, (System.nanoTime() - started) / 1e9, terminal);
+        CommandTally tally = result.tally();
+        if (!tally.isComplete()) {
+            terminal.flush();
+            throw tally.toError(
+                    ConsentOption.INCOMPLETE,
+                    name + ": " + tally.summary() + "; correct or remove the others",
+                    Map.of("file", name));
+        }
+    }
+
+    private void print(
+            Importer.Result result,
+            @Nullable ImportCheck check,
+            double seconds,
+            Terminal terminal) {
+        if (common.json) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("events", result.tally().done());
+            fields.put("transactions", result.transactions());
+            fields.put("duplicates", result.duplicates());
+            if (result.skipped() > 0) {
+                fields.put("skipped", result.skipped());
+            }
+            if (check != null) {
+                fields.put("verified", check.events());
+                fields.put("checksum", check.checksum());
+            }
+            fields.put("seconds", Math.round(seconds * 1_000) / 1_000.0);
+            fields.putAll(result.tally().fields());
+            terminal.json(JsonFields.of(fields));
+            return;
+        }
+        Style style = terminal.outStyle();
+        result.tally()
+                .notDone()
+                .forEach(each ->
+                        terminal.line(
+                                style.bad("refused: ") + TerminalText.escapeLine(each.reason())));
+        terminal.line(
+                style.good(dryRun ? "dry run: " : "imported: ")
+                        + "%,d new events".formatted(result.tally().done() - result.duplicates())
+                        + (result.duplicates() > 0
+                                ? ", %,d already existed".formatted(result.duplicates())
+                                : "")
+                        + (result.skipped() > 0
+                                ? ", %,d skipped ones left out".formatted(result.skipped())
+                                : "")
+                        + style.dim(
+                                "  %,d transactions, %.1f s, %,.0f events/s"
+                                        .formatted(
+                                                result.transactions(),
+                                                seconds,
+                                                result.tally().done() / seconds)));
+        if (check != null) {
+            terminal.line(
+                    style.good("verified: ")
+                            + "%,d of %,d events are equal in the source and the cluster"
+                                    .formatted(check.events(), result.tally().done())
+                            + style.dim("  SHA-256 " + check.checksum()));
+        }
+    }
+}
