@@ -71,11 +71,13 @@ class ArchitectureTest {
     /// The packages of the engine from top to bottom; its root package is the lowest layer.
     private static final List<String> ENGINE_LAYERS =
             List.of(
-                    "transaction",
                     "shard",
+                    "admin",
+                    "reshard",
                     "forward",
                     "peer",
                     "replica",
+                    "transaction",
                     "coordinator",
                     "log",
                     "query",

@@ -13,6 +13,14 @@ public sealed interface CommandResult {
     ///
     /// @param reason the explanation for the operator
     record Refused(Kind kind, String reason) implements CommandResult {
+        /// The last change of the configuration is not confirmed.
+        public static final Refused BUSY =
+                new Refused(Kind.BUSY, "another change is not confirmed yet; try again");
+
+        /// The disk has no space for the entry of the command.
+        public static final Refused DISK_FULL =
+                new Refused(Kind.DISK_FULL, "the disk is full; free some space");
+
         /// The causes of refusals.
         public enum Kind {
             /// Another change is under way.

@@ -144,13 +144,16 @@ final class ConditionCheck {
         }
         return (position.sequence() < log.nextSequence() || log.confirmedEnd() != null)
                 && position.sequence()
-                        <= Fork.lastSharedSequence(log.forks(), position.history(), log.history());
+                        <= Fork.lastSharedSequence(
+                                log.memberships().forks(),
+                                position.history(),
+                                log.promises().history());
     }
 
     private static AppendResult conflictWith(ReplicaLog log, Events event) {
         return new AppendResult.QueryConflict(
                 log.partition(),
-                log.history(),
+                log.promises().history(),
                 event.sequence(),
                 event.id(),
                 event.stream(),

@@ -4,6 +4,7 @@ import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.EpochStart.Reason;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.log.ReplicaSet;
 import io.ridgeline.engine.state.PartitionStatus.Degradation;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
@@ -21,6 +22,7 @@ public final class Failback {
     private static final int HANDOVER_INTERVAL_TRANSFERS = 5;
 
     private final ReplicaLog log;
+    private final ReplicaSet replicas;
     private final ReplicaContext context;
     private final FailureDetector detector;
     private final Replication replication;
@@ -41,6 +43,7 @@ public final class Failback {
             Transfer transfer,
             FailbackDelay delay) {
         this.log = log;
+        this.replicas = log.replicas();
         this.context = context;
         this.detector = detector;
         this.replication = replication;
@@ -59,7 +62,7 @@ public final class Failback {
     }
 
     private boolean isLeaving() {
-        return !log.isPlacedOn(context.self())
+        return !replicas.isPlacedOn(context.self())
                 || (!log.memberships().isEmpty()
                         && log.memberships().latest().suspension(context.self()) != null);
     }
@@ -71,12 +74,12 @@ public final class Failback {
         } else if (!followsPreference) {
             return null;
         }
-        return log.hasLayout() ? preferred() : oldestLevel(true);
+        return replicas.hasLayout() ? preferred() : oldestLevel(true);
     }
 
     /// {@return the replica that the layout prefers, if it is another one and has caught up}
     private @Nullable NodeId preferred() {
-        Progress progress = replication.of(log.placement().nodes().getFirst());
+        Progress progress = replication.of(replicas.placement().nodes().getFirst());
         return progress != null && isFit(progress) ? progress.node : null;
     }
 
@@ -165,7 +168,7 @@ public final class Failback {
     private boolean isFit(Progress progress) {
         return progress.acked > 0
                 && replication.degradation(progress.node) == Degradation.NONE
-                && log.isPlacedOn(progress.node)
+                && replicas.isPlacedOn(progress.node)
                 && !detector.isDiskSlow(progress.node);
     }
 }

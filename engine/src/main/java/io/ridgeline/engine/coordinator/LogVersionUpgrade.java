@@ -1,8 +1,6 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.command.AdminCommand;
-import io.ridgeline.engine.command.CommandResult;
-import io.ridgeline.engine.command.CommandResult.Refused.Kind;
+import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
@@ -34,7 +32,8 @@ public final class LogVersionUpgrade {
         this.changes = changes;
     }
 
-    private int newest() {
+    /// {@return the newest version that this node speaks}
+    public int newest() {
         return context.settings().versions().max();
     }
 
@@ -44,32 +43,13 @@ public final class LogVersionUpgrade {
 
     /// {@return the members that are silent, or whose latest incarnation does not speak the newest
     /// version}
-    private List<NodeId> blocking() {
+    public List<NodeId> blocking() {
         return log.memberships().nodes().stream().filter(node -> !isReady(node)).toList();
     }
 
     private boolean isReady(NodeId node) {
         @Nullable ProtocolVersions versions = detector.versionsOf(node);
         return detector.isAlive(node) && versions != null && versions.max() >= newest();
-    }
-
-    /// Finishes the upgrade for an operator.
-    public void onCommand(AdminCommand.FinishUpgrade command) {
-        if (log.memberships().confirmed().logVersion() >= newest()) {
-            command.reply().accept(new CommandResult.Done());
-            return;
-        }
-        List<NodeId> blocking = blocking();
-        if (blocking.isEmpty()) {
-            changes.raiseLogVersion(newest(), command.reply());
-        } else {
-            command.reply()
-                    .accept(
-                            new CommandResult.Refused(
-                                    Kind.REPLICAS_UNAVAILABLE,
-                                    "not all members speak version %d: %s; upgrade or start them"
-                                            .formatted(newest(), blocking)));
-        }
     }
 
     /// Looks again, after nodes, the configuration or the time have changed.
@@ -87,8 +67,10 @@ public final class LogVersionUpgrade {
         }
         if (context.now() < dueAt) {
             context.wakeBy(dueAt);
-        } else {
-            changes.raiseLogVersion(newest(), null);
+        } else if (changes.isAllowed()) {
+            changes.propose(
+                    log.memberships().latest().withLogVersion(newest()),
+                    new EngineEvent.LogVersionRaised(context.partition(), newest()));
         }
     }
 }

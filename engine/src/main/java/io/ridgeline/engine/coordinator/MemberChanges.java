@@ -5,6 +5,7 @@ import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.log.ReplicaSet;
 import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.engine.state.PartitionStatus.Degradation;
 import io.ridgeline.spi.NodeId;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// hold it (C9, N5).
 public final class MemberChanges {
     private final ReplicaLog log;
+    private final ReplicaSet replicas;
     private final ReplicaContext context;
     private final Replication replication;
     private final QuorumContact contact;
@@ -32,6 +34,7 @@ public final class MemberChanges {
             ConfigurationChanges changes,
             QuorumAdaptation adaptation) {
         this.log = log;
+        this.replicas = log.replicas();
         this.context = context;
         this.replication = replication;
         this.contact = contact;
@@ -50,7 +53,7 @@ public final class MemberChanges {
                 readmit(progress.node, progress.storageId);
             }
         }
-        if (!log.isInPlace() && changes.isAllowed() && log.memberships().isRepeated()) {
+        if (!replicas.isInPlace() && changes.isAllowed() && log.memberships().isRepeated()) {
             followPlacement();
         }
     }
@@ -65,7 +68,6 @@ public final class MemberChanges {
         if (named != null && !named.equals(storageId) && latest.admits(node, storageId)) {
             changes.propose(
                     latest.readmitting(node, storageId),
-                    null,
                     new EngineEvent.Readmitted(context.partition(), node, storageId));
         }
     }
@@ -84,21 +86,22 @@ public final class MemberChanges {
     /// first.
     private void followPlacement() {
         Configuration latest = log.memberships().latest();
-        List<NodeId> missing = new ArrayList<>(log.placement().nodes());
+        List<NodeId> missing = new ArrayList<>(replicas.placement().nodes());
         @Nullable NodeId leaving = null;
         boolean anyStays = false;
         for (Member member : latest.members()) {
             NodeId node = member.node();
             missing.remove(node);
             boolean isIntact = replication.degradation(node) == Degradation.NONE;
-            if (log.isPlacedOn(node)) {
+            if (replicas.isPlacedOn(node)) {
                 anyStays |= isIntact;
             } else if (!node.equals(context.self()) && (leaving == null || !isIntact)) {
                 leaving = node;
             }
         }
         Member joining = joining(missing, leaving != null);
-        if (joining != null && (leaving != null || log.isPlacedOn(context.self()) || !anyStays)) {
+        if (joining != null
+                && (leaving != null || replicas.isPlacedOn(context.self()) || !anyStays)) {
             change(latest, leaving, joining);
         } else if (missing.isEmpty() && leaving != null) {
             change(latest, leaving, null);
@@ -148,7 +151,6 @@ public final class MemberChanges {
         if (AdaptationPolicy.margin(next.quorum(), next.counted(contact::inContact).size()) >= 0) {
             changes.propose(
                     next,
-                    null,
                     new EngineEvent.MembersChanged(
                             context.partition(),
                             next.members().stream().map(Member::node).toList()));

@@ -6,6 +6,7 @@ import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.log.ReplicaSet;
 import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.engine.state.QuorumInUse;
 import io.ridgeline.spi.NodeId;
@@ -21,6 +22,7 @@ import java.util.UUID;
 /// they are back (A1 to A5). [AdaptationPolicy] chooses the quorums; this class chooses the time.
 public final class QuorumAdaptation {
     private final ReplicaLog log;
+    private final ReplicaSet replicas;
     private final ReplicaContext context;
     private final FailureDetector detector;
     private final Replication replication;
@@ -37,6 +39,7 @@ public final class QuorumAdaptation {
             Replication replication,
             ConfigurationChanges changes) {
         this.log = log;
+        this.replicas = log.replicas();
         this.context = context;
         this.detector = detector;
         this.replication = replication;
@@ -45,7 +48,7 @@ public final class QuorumAdaptation {
 
     /// Looks again, after nodes, their progress or the time have changed.
     public void review() {
-        if (log.adaptation().mode() == AdaptationPolicy.Mode.OFF) {
+        if (replicas.adaptation().mode() == AdaptationPolicy.Mode.OFF) {
             return;
         }
         Configuration latest = log.memberships().latest();
@@ -56,7 +59,7 @@ public final class QuorumAdaptation {
         }
         if (!silentSince.isEmpty()) {
             reduce(latest);
-        } else if (log.quorumInUse().reduction() != QuorumInUse.Reduction.NONE) {
+        } else if (replicas.quorumInUse().reduction() != QuorumInUse.Reduction.NONE) {
             restoreWriteQuorum(latest);
         }
     }
@@ -81,7 +84,7 @@ public final class QuorumAdaptation {
     }
 
     private void reduce(Configuration latest) {
-        AdaptationPolicy policy = log.adaptation();
+        AdaptationPolicy policy = replicas.adaptation();
         Quorum current = latest.quorum();
         int present = current.replicas() - silentSince.size();
         long since = Collections.max(silentSince.values());
@@ -102,7 +105,6 @@ public final class QuorumAdaptation {
         }
         changes.propose(
                 latest.withMembers(members, next),
-                null,
                 new EngineEvent.QuorumAdapted(
                         context.partition(), next, List.copyOf(silentSince.keySet())));
     }
@@ -119,14 +121,13 @@ public final class QuorumAdaptation {
         }
         changes.propose(
                 latest.withQuorum(configured),
-                null,
                 new EngineEvent.QuorumSet(
                         context.partition(), configured.write(), configured.takeover()));
     }
 
     /// {@return whether a replica has kept up for so long that quorums may grow with it} (A5)
     boolean hasPassedProbation(Progress progress) {
-        long nanos = log.adaptation().probationNanos();
+        long nanos = replicas.adaptation().probationNanos();
         return nanos == 0
                 || (progress.steadySince != Long.MAX_VALUE
                         && hasPassed(progress.steadySince + nanos));

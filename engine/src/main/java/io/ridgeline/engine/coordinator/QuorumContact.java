@@ -4,6 +4,7 @@ import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.log.ReplicaSet;
 import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.spi.NodeId;
 import java.util.UUID;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Tells whether enough members are in contact with this node for a write quorum.
 public final class QuorumContact {
     private final ReplicaLog log;
+    private final ReplicaSet replicas;
     private final ReplicaContext context;
     private final FailureDetector detector;
     private final Function<NodeId, @Nullable Progress> progress;
@@ -25,6 +27,7 @@ public final class QuorumContact {
             FailureDetector detector,
             Function<NodeId, @Nullable Progress> progress) {
         this.log = log;
+        this.replicas = log.replicas();
         this.context = context;
         this.detector = detector;
         this.progress = progress;
@@ -39,8 +42,8 @@ public final class QuorumContact {
 
     /// {@return whether the members in contact could confirm a lower write quorum} (A4)
     public boolean canAdapt() {
-        return log.adaptation().mode() != AdaptationPolicy.Mode.OFF
-                && log.canCoordinateWith(this::inContact);
+        return replicas.adaptation().mode() != AdaptationPolicy.Mode.OFF
+                && replicas.canCoordinateWith(this::inContact);
     }
 
     /// Counts the members in contact, unless they are known to have lost their data.
@@ -57,7 +60,7 @@ public final class QuorumContact {
     /// {@return the number of members that confirm a write}
     public int needed() {
         return log.memberships().isEmpty()
-                ? context.settings().quorumOf(log.placement().nodes().size()).write()
+                ? context.settings().quorumOf(replicas.placement().nodes().size()).write()
                 : log.memberships().latest().quorum().write();
     }
 
@@ -67,7 +70,7 @@ public final class QuorumContact {
             return log.memberships().latest().counted(this::inContact).size();
         }
         int count = 0;
-        for (NodeId member : log.members()) {
+        for (NodeId member : replicas.nodes()) {
             count += detector.isInContact(member) ? 1 : 0;
         }
         return count;

@@ -6,7 +6,9 @@ import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.NodeMap;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Memberships;
+import io.ridgeline.engine.log.Promises;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.log.ReplicaSet;
 import io.ridgeline.engine.message.FromCoordinator.ConfirmTransaction;
 import io.ridgeline.engine.message.FromCoordinator.MemoryLost;
 import io.ridgeline.engine.message.FromCoordinator.RemovalConsent;
@@ -40,6 +42,8 @@ public final class Replication {
     private static final long CONFIRM_NANOS = 5_000_000;
 
     private final ReplicaLog log;
+    private final Promises promises;
+    private final ReplicaSet replicas;
     private final ReplicaContext context;
     private final FailureDetector detector;
     private final Limits limits;
@@ -58,6 +62,8 @@ public final class Replication {
             FailureDetector detector,
             ByteBudget recentBytes) {
         this.log = log;
+        this.promises = log.promises();
+        this.replicas = log.replicas();
         this.context = context;
         this.detector = detector;
         this.limits = context.limits();
@@ -69,7 +75,7 @@ public final class Replication {
 
     /// Adds replicas that have become members.
     void readMembers(long next) {
-        for (NodeId member : log.members()) {
+        for (NodeId member : replicas.nodes()) {
             add(member, next);
         }
     }
@@ -91,10 +97,10 @@ public final class Replication {
     /// those that should not hold it any more.
     public void reviewLearners() {
 
-        Set<NodeId> kept = new HashSet<>(log.placement().nodes());
-        log.members().forEach(kept::add);
+        Set<NodeId> kept = new HashSet<>(replicas.placement().nodes());
+        replicas.nodes().forEach(kept::add);
         byNode.removeIf(progress -> !kept.contains(progress.node));
-        for (NodeId node : log.placement().nodes()) {
+        for (NodeId node : replicas.placement().nodes()) {
             if (add(node, log.lastIndex() + 1)) {
                 onNewContact(node);
             }
@@ -116,7 +122,7 @@ public final class Replication {
             // Its successor does not know the coordinator.
             onNewContact(node);
         }
-        context.send(node, Lane.CONTROL, new RemovalConsent(log.header(), storageId));
+        context.send(node, Lane.CONTROL, new RemovalConsent(promises.header(), storageId));
     }
 
     /// {@return the progress of all other replicas}
@@ -209,7 +215,9 @@ public final class Replication {
             if (progress.startedAt != 0 && ack.endIndex() < progress.acked) {
                 // A disk that holds less than it has acknowledged was restored from a copy (H17).
                 context.send(
-                        sender.node(), Lane.CONTROL, new MemoryLost(log.header(), progress.acked));
+                        sender.node(),
+                        Lane.CONTROL,
+                        new MemoryLost(promises.header(), progress.acked));
                 return false;
             }
         }
@@ -396,7 +404,7 @@ public final class Replication {
                 progress.node,
                 laneOf(progress, entries),
                 new ReplicateWrite(
-                        log.header(), log.positionAt(previous), log.watermark(), entries));
+                        promises.header(), log.positionAt(previous), log.watermark(), entries));
         if (progress.resendAt == Long.MAX_VALUE) {
             armResend(progress);
         }
@@ -419,7 +427,7 @@ public final class Replication {
         context.send(
                 progress.node,
                 Lane.REPLICATION,
-                new ReplicateWrite(log.header(), log.last(), log.watermark(), List.of()));
+                new ReplicateWrite(promises.header(), log.last(), log.watermark(), List.of()));
         armResend(progress);
     }
 
@@ -463,13 +471,13 @@ public final class Replication {
         LogPosition watermark = log.watermark();
         return progress.level
                 && watermark.index() > progress.sentWatermark.index()
-                && watermark.epoch() == log.promised();
+                && watermark.epoch() == promises.epoch();
     }
 
     private void sendWatermark(Progress progress, Lane lane) {
         LogPosition watermark = log.watermark();
         progress.sentWatermark(watermark);
-        context.send(progress.node, lane, new ConfirmTransaction(log.header(), watermark));
+        context.send(progress.node, lane, new ConfirmTransaction(promises.header(), watermark));
     }
 
     // ---- time ----

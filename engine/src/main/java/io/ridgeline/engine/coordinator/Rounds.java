@@ -54,7 +54,10 @@ public final class Rounds {
     private void ask() {
         for (Progress progress : replication.all()) {
             if (progress.round < sent) {
-                context.send(progress.node, Lane.CONTROL, new RoundRequest(log.header(), sent));
+                context.send(
+                        progress.node,
+                        Lane.CONTROL,
+                        new RoundRequest(log.promises().header(), sent));
             }
         }
         againAt = context.now() + context.timings().resendNanos();
@@ -80,7 +83,7 @@ public final class Rounds {
 
     private long roundOf(NodeId node, UUID storageId) {
         if (node.equals(context.self())) {
-            boolean counts = storageId.equals(log.storageId()) || log.isSole();
+            boolean counts = storageId.equals(log.storageId()) || log.replicas().isSole();
             return counts ? sent : -1;
         }
         return replication.round(node, storageId);

@@ -18,6 +18,7 @@ import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Decides on each transaction: it is a repeat, a conflict, refused, or the next entry of the log.
 ///
@@ -30,7 +31,7 @@ public final class Sequencer {
     private final Limits limits;
     private final IdCheck ids;
     private final ConditionCheck conditions;
-    private final KeyLocks locks;
+    private final Predicate<ExecuteTransaction> waitsForLock;
     private final WriteQueue queue;
     private final DeferredReplies deferredReplies;
     private final Rounds rounds;
@@ -38,11 +39,12 @@ public final class Sequencer {
     private final QuorumContact quorumContact;
     private long[] versions = new long[4];
 
+    /// @param waitsForLock takes a write whose key is locked, and tells whether it did
     /// @param queue takes the writes that are ordered
     public Sequencer(
             ReplicaLog log,
             ReplicaContext context,
-            KeyLocks locks,
+            Predicate<ExecuteTransaction> waitsForLock,
             WriteQueue queue,
             DeferredReplies deferredReplies,
             Rounds rounds,
@@ -50,11 +52,11 @@ public final class Sequencer {
             QuorumContact quorumContact) {
         this.log = log;
         this.context = context;
-        this.epoch = log.promised();
+        this.epoch = log.promises().epoch();
         this.limits = context.limits();
         this.ids = new IdCheck(log);
         this.conditions = new ConditionCheck(log, context);
-        this.locks = locks;
+        this.waitsForLock = waitsForLock;
         this.queue = queue;
         this.deferredReplies = deferredReplies;
         this.rounds = rounds;
@@ -71,7 +73,7 @@ public final class Sequencer {
         Transaction transaction = request.transaction();
         if (refuseBySize(request, transaction.lengthBytes())
                 || decideByIds(request, transaction)
-                || locks.holdBack(request)
+                || waitsForLock.test(request)
                 || (transaction.isTrim() && refuseByLogVersion(request))
                 || decideByConditions(request)
                 || refuseByLimits(request, transaction, available)) {
@@ -80,7 +82,7 @@ public final class Sequencer {
         order(request, transaction);
     }
 
-    boolean refuseBySize(ExecuteTransaction request, int bytes) {
+    public boolean refuseBySize(ExecuteTransaction request, int bytes) {
         boolean isTooLarge = bytes > limits.transactionBytesMax();
         if (isTooLarge) {
             request.answer(tooLarge(bytes));
@@ -93,7 +95,7 @@ public final class Sequencer {
     }
 
     /// {@return whether the event ids decide}
-    boolean decideByIds(ExecuteTransaction request, Transaction transaction) {
+    public boolean decideByIds(ExecuteTransaction request, Transaction transaction) {
         switch (ids.check(transaction)) {
             case IdCheck.Outcome.New _ -> {
                 return false;
@@ -110,7 +112,7 @@ public final class Sequencer {
         return true;
     }
 
-    void answerWhenConfirmed(ExecuteTransaction request, AppendResult result, long index) {
+    public void answerWhenConfirmed(ExecuteTransaction request, AppendResult result, long index) {
         if (index <= log.watermark().index()) {
             request.answer(result);
         } else if (deferredReplies.isFull()) {
@@ -122,7 +124,7 @@ public final class Sequencer {
     }
 
     /// {@return whether a condition does not hold}
-    boolean decideByConditions(ExecuteTransaction request) {
+    public boolean decideByConditions(ExecuteTransaction request) {
         AppendResult result = conditions.check(request);
         if (result instanceof AppendResult.Overloaded) {
             request.answer(result);
@@ -133,7 +135,7 @@ public final class Sequencer {
     }
 
     /// Refuses a request unless the configuration that allows it is confirmed (V2).
-    boolean refuseByLogVersion(ExecuteTransaction request) {
+    public boolean refuseByLogVersion(ExecuteTransaction request) {
         int needed = request.neededVersion();
         Memberships memberships = log.memberships();
         if (!memberships.isEmpty() && memberships.confirmed().logVersion() >= needed) {
@@ -159,7 +161,7 @@ public final class Sequencer {
 
     /// Answers with a conflict, which is a linearizable read: the events that it refers to must be
     /// confirmed, and a round must show that they are the latest (H2).
-    void conflict(ExecuteTransaction request, AppendResult result) {
+    public void conflict(ExecuteTransaction request, AppendResult result) {
         if (deferredReplies.isFull()) {
             request.refuseOverloaded("waiting appends", context.timings());
             return;
@@ -170,8 +172,10 @@ public final class Sequencer {
         context.touch();
     }
 
+    /// {@return whether the request was refused}
+    ///
     /// @param available whether a write quorum is in contact
-    boolean refuseUnless(boolean available, ExecuteTransaction request) {
+    public boolean refuseUnless(boolean available, ExecuteTransaction request) {
         if (!available) {
             request.answer(
                     new AppendResult.QuorumUnavailable(
@@ -197,7 +201,7 @@ public final class Sequencer {
     }
 
     /// Assigns sequence, versions and index at once (R-WP-1), and appends.
-    void order(ExecuteTransaction request, Transaction transaction) {
+    public void order(ExecuteTransaction request, Transaction transaction) {
         List<StreamKey> streams = transaction.streams();
         if (versions.length < streams.size()) {
             versions = new long[streams.size()];
@@ -228,7 +232,8 @@ public final class Sequencer {
     }
 
     /// {@return whether a failed append has changed nothing, so that its request was refused}
-    boolean refuseByStorage(ExecuteTransaction request, StorageException failure, int bytes) {
+    public boolean refuseByStorage(
+            ExecuteTransaction request, StorageException failure, int bytes) {
         switch (failure.kind()) {
             case FULL -> request.answer(new AppendResult.StorageFull(context.partition()));
             case TOO_LARGE -> request.answer(tooLarge(bytes));

@@ -88,7 +88,7 @@ public final class Transfer {
     private void consent(NodeId to) {
         consentAgainAt = context.now() + context.timings().resendNanos();
         context.wakeBy(consentAgainAt);
-        context.send(to, Lane.CONTROL, new TransferConsent(log.header(), placed));
+        context.send(to, Lane.CONTROL, new TransferConsent(log.promises().header(), placed));
     }
 
     /// Repeats the consent, or gives up.
@@ -143,6 +143,7 @@ public final class Transfer {
     }
 
     private void record(NodeId to, Step step) {
-        context.record(new EngineEvent.Transfer(context.partition(), log.promised(), to, step));
+        context.record(
+                new EngineEvent.Transfer(context.partition(), log.promises().epoch(), to, step));
     }
 }

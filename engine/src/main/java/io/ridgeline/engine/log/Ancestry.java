@@ -1,5 +1,6 @@
 package io.ridgeline.engine.log;
 
+import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.lineage.SlotSet;
 import io.ridgeline.engine.request.AppendResult;
@@ -28,6 +29,7 @@ public final class Ancestry {
     private record Ancestor(ReplicaLog log, SlotSet slots) {}
 
     private final ReplicaLog log;
+    private final ReplicaContext context;
     private final List<ReplicaLog> ownLog;
 
     /// The newest first.
@@ -35,8 +37,9 @@ public final class Ancestry {
 
     private boolean hasAllLogs = true;
 
-    Ancestry(ReplicaLog log) {
+    Ancestry(ReplicaLog log, ReplicaContext context) {
         this.log = log;
+        this.context = context;
         this.ownLog = List.of(log);
     }
 
@@ -61,7 +64,7 @@ public final class Ancestry {
         for (int i = 0; i < ancestors.size(); i++) {
             ReplicaLog ancestor = ancestors.get(i).log;
             if (ancestor.confirmedEnd() == null
-                    || !(ancestor.repair().isWhole() || ancestor.isSole())) {
+                    || !(ancestor.repair().isWhole() || ancestor.replicas().isSole())) {
                 return false;
             }
         }
@@ -174,10 +177,10 @@ public final class Ancestry {
     int historyOf(Entry entry) {
         for (Ancestor ancestor : ancestors) {
             if (ancestor.log.partition().equals(entry.partition())) {
-                return ancestor.log.history();
+                return ancestor.log.promises().history();
             }
         }
-        return log.history();
+        return log.promises().history();
     }
 
     /// {@return the index of this log with which an entry that was found is confirmed}
@@ -191,7 +194,7 @@ public final class Ancestry {
         int history = 0;
         for (Ancestor ancestor : ancestors) {
             EndEntry end = ancestor.log.endEntry();
-            for (Fork fork : ancestor.log.forks()) {
+            for (Fork fork : ancestor.log.memberships().forks()) {
                 if (end == null || fork.newHistory() <= end.history()) {
                     history = Math.max(history, fork.newHistory());
                 }
@@ -204,5 +207,16 @@ public final class Ancestry {
     public void searchForDamage() {
         log.repair().search();
         ancestors.forEach(ancestor -> ancestor.log.repair().search());
+    }
+
+    /// {@return whether this is the log of a child that a recovery of an ancestor has given up}
+    /// (E13)
+    public boolean isGivenUp() {
+        return log.promises().history() < lowestValidHistory();
+    }
+
+    /// {@return whether this is the empty log of a child}
+    public boolean isEmptyChild() {
+        return log.lastIndex() == 0 && !context.lineage().parentsOf(log.partition()).isEmpty();
     }
 }

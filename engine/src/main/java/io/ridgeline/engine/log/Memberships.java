@@ -1,5 +1,8 @@
 package io.ridgeline.engine.log;
 
+import io.ridgeline.engine.state.Fork;
+import io.ridgeline.engine.state.Origin;
+import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.PartitionLog;
@@ -261,5 +264,20 @@ public final class Memberships {
             }
         }
         return !placed.isEmpty();
+    }
+
+    /// {@return the last-resort recoveries that this log contains, oldest first}
+    public List<Fork> forks() {
+        return isEmpty() ? List.of() : latest().forks();
+    }
+
+    /// {@return the events that readers do not see}
+    public SkippedEvents skipped() {
+        return isEmpty() ? SkippedEvents.NONE : confirmed().skipped();
+    }
+
+    /// {@return the confirmed origin; null unless the partition was restored from a backup}
+    public @Nullable Origin origin() {
+        return isEmpty() ? null : confirmed().origin();
     }
 }

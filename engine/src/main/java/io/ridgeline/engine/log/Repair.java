@@ -56,7 +56,7 @@ public final class Repair {
             case Condition.GaveUp(long events, String reason) ->
                     context.record(
                             new EngineEvent.GaveUp(
-                                    context.partition(), log.history(), events, reason));
+                                    context.partition(), log.promises().history(), events, reason));
             case Condition.Damaged(List<IndexRange> ranges) -> {
                 for (IndexRange range : ranges) {
                     for (long i = range.firstIndex(); i <= range.lastIndex(); i++) {
@@ -66,11 +66,13 @@ public final class Repair {
                             new EngineEvent.Damaged(
                                     context.partition(), range.firstIndex(), range.lastIndex()));
                 }
-                log.onDamage(damaged.getLast());
+                if (!hasEventsAfter(damaged.getLast())) {
+                    log.markSequenceUnsure();
+                }
                 request();
             }
         }
-        if (log.isConfigurationDamaged()) {
+        if (log.replicas().isConfigurationDamaged()) {
             search();
         }
     }
@@ -100,7 +102,7 @@ public final class Repair {
     /// @return false if no other replica could provide them. They are ignored then, so that the
     ///   rest of the log stays readable
     public boolean onDamageReported(List<IndexRange> ranges) {
-        if (log.isSole()) {
+        if (log.replicas().isSole()) {
             return false;
         }
         boolean isNew = false;
@@ -193,7 +195,7 @@ public final class Repair {
             retryNanos = context.timings().resendNanos();
         }
         List<NodeId> others = new ArrayList<>();
-        for (NodeId member : log.members()) {
+        for (NodeId member : log.replicas().nodes()) {
             if (!member.equals(context.self())) {
                 others.add(member);
             }
@@ -209,7 +211,7 @@ public final class Repair {
                 others.get(Math.floorMod(turn, others.size())),
                 Lane.CONTROL,
                 new PartitionSyncRequest(
-                        log.header(),
+                        log.promises().header(),
                         SyncPurpose.REPAIR,
                         log.positionAt(requestedIndex - 1),
                         last));
@@ -227,7 +229,7 @@ public final class Repair {
             // Storage decides whether the entry fits: a damaged place may have lost its epoch.
             if (damaged.contains(entry.index())
                     && entry.index() <= page.sourceLast().index()
-                    && log.restore(entry)) {
+                    && restore(entry)) {
                 damaged.remove(entry.index());
                 context.record(new EngineEvent.Repaired(context.partition(), entry.index()));
                 repaired = true;
@@ -254,5 +256,39 @@ public final class Repair {
         } else if (retryAt != Long.MAX_VALUE) {
             context.wakeBy(retryAt);
         }
+    }
+
+    /// {@return whether the entry was damaged and can be read again}
+    private boolean restore(Entry entry) {
+        try {
+            return log.restore(entry);
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.FULL) {
+                throw e;
+            }
+            // The entry is requested again, until there is space.
+            return false;
+        }
+    }
+
+    /// {@return whether a readable entry after an index has an event} Only then is the number of
+    /// events in damaged entries before it known.
+    private boolean hasEventsAfter(long index) {
+        try {
+            for (long at = index + 1; at <= log.lastIndex(); ) {
+                for (Entry entry : log.entries(at, log.lastIndex(), SEARCH_BYTES)) {
+                    if (entry.eventCount() > 0) {
+                        return true;
+                    }
+                    at = entry.index() + 1;
+                }
+            }
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.DAMAGED) {
+                throw e;
+            }
+            search();
+        }
+        return false;
     }
 }

@@ -4,6 +4,7 @@ import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.EpochStart.Reason;
 import io.ridgeline.engine.log.Member;
+import io.ridgeline.engine.log.Promises;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.log.ReplicaLog.Applied;
 import io.ridgeline.engine.log.RestoredVote;
@@ -38,7 +39,7 @@ import java.util.UUID;
 ///
 /// It becomes a follower again if it hears a higher epoch, if another candidate wins this one, or
 /// if it makes no progress for the takeover time.
-final class Candidate extends RoleState {
+public final class Candidate extends RoleState {
     private final Reason reason;
     private final int failedBefore;
     private final long epoch;
@@ -48,7 +49,7 @@ final class Candidate extends RoleState {
     /// others have, and all of them must promise.
     private final boolean needsAll;
 
-    private final Map<NodeId, TakeoverPromise> promises = new TreeMap<>();
+    private final Map<NodeId, TakeoverPromise> granted = new TreeMap<>();
     private final Set<NodeId> refusing = new TreeSet<>();
     private boolean requested;
     private boolean adopted;
@@ -69,12 +70,12 @@ final class Candidate extends RoleState {
     /// Promises a new epoch to itself and becomes a candidate.
     ///
     /// @param failedBefore the number of failed takeovers since there was a leader
-    static void start(PartitionReplica replica, Reason reason, int failedBefore) {
-        ReplicaLog log = replica.log;
+    public static void start(PartitionReplica replica, Reason reason, int failedBefore) {
+        Promises promises = replica.log.promises();
         ReplicaHost host = replica.host;
-        long heard = Math.max(replica.leadership.heardEpoch(), log.promised());
+        long heard = Math.max(replica.leadership.heardEpoch(), promises.epoch());
         long epoch = heard + 1;
-        log.promise(epoch, host.settings().self());
+        promises.promise(epoch, host.settings().self());
         host.record(new EngineEvent.TakeoverStarted(host.partition(), epoch, reason.name()));
         replica.become(new Candidate(replica, reason, failedBefore, epoch));
     }
@@ -119,7 +120,8 @@ final class Candidate extends RoleState {
 
     private void requestPromises() {
         requested = true;
-        promises.put(host.self(), new TakeoverPromise(log.header(), log.last(), log.watermark()));
+        granted.put(
+                host.self(), new TakeoverPromise(promises.header(), log.last(), log.watermark()));
         requestMissing();
         advance();
     }
@@ -127,13 +129,14 @@ final class Candidate extends RoleState {
     private void requestMissing() {
         boolean first = log.lastIndex() == 0;
         boolean missing = false;
-        for (NodeId member : log.members()) {
-            if (!promises.containsKey(member)) {
+        for (NodeId member : replicas.nodes()) {
+            if (!granted.containsKey(member)) {
                 missing = true;
                 host.send(
                         member,
                         Lane.CONTROL,
-                        new TakeoverRequest(log.header(), first, log.memberships().storageIds()));
+                        new TakeoverRequest(
+                                promises.header(), first, log.memberships().storageIds()));
             }
         }
         if (missing) {
@@ -147,7 +150,7 @@ final class Candidate extends RoleState {
 
     @Override
     void onPromise(Incarnation sender, TakeoverPromise promise) {
-        if (promises.putIfAbsent(sender.node(), promise) == null) {
+        if (granted.putIfAbsent(sender.node(), promise) == null) {
             // A damaged replica may need an entry from this one, and be the only one that knows
             // that it is confirmed.
             log.takeWatermark(promise.watermark());
@@ -174,19 +177,20 @@ final class Candidate extends RoleState {
 
     private boolean mayPromise(NodeId node) {
         return !refusing.contains(node)
-                && (promises.containsKey(node) || replica.detector.isAlive(node));
+                && (granted.containsKey(node) || replica.detector.isAlive(node));
     }
 
     private long promised(NodeId node, UUID storageId) {
-        TakeoverPromise promise = promises.get(node);
+        TakeoverPromise promise = granted.get(node);
         boolean counts =
-                promise != null && (promise.header().storageId().equals(storageId) || log.isSole());
+                promise != null
+                        && (promise.header().storageId().equals(storageId) || replicas.isSole());
         return counts ? 0 : -1;
     }
 
     /// Takes the next step that the promises allow.
     private void advance() {
-        if (log.lastIndex() == 0 || (log.memberships().isEmpty() && log.isSole())) {
+        if (log.lastIndex() == 0 || (log.memberships().isEmpty() && replicas.isSole())) {
             advanceFirst();
             return;
         }
@@ -199,15 +203,15 @@ final class Candidate extends RoleState {
             adoption.begin(holders);
             return;
         }
-        if (!log.unknownVersion().isEmpty()) {
+        if (!replicas.unknownVersion().isEmpty()) {
             // The adopted log stops this replica.
             return;
         }
-        if (!log.isVoter() && !needsAll) {
+        if (!replicas.isVoter() && !needsAll) {
             fail("the adopted log does not name this replica");
             return;
         }
-        for (TakeoverPromise promise : promises.values()) {
+        for (TakeoverPromise promise : granted.values()) {
             log.takeWatermark(promise.watermark());
         }
         if (adopted) {
@@ -219,8 +223,8 @@ final class Candidate extends RoleState {
     }
 
     private boolean allPromised() {
-        for (NodeId member : log.members()) {
-            if (!promises.containsKey(member)) {
+        for (NodeId member : replicas.nodes()) {
+            if (!granted.containsKey(member)) {
                 return false;
             }
         }
@@ -234,19 +238,19 @@ final class Candidate extends RoleState {
     /// lost makes a new one.
     private void advanceFirst() {
         List<Member> members = new ArrayList<>();
-        for (Map.Entry<NodeId, TakeoverPromise> each : promises.entrySet()) {
-            if (each.getValue().last().index() > 0 && !log.isSole()) {
+        for (Map.Entry<NodeId, TakeoverPromise> each : granted.entrySet()) {
+            if (each.getValue().last().index() > 0 && !replicas.isSole()) {
                 fail(each.getKey() + " has a log");
                 return;
             }
             members.add(new Member(each.getKey(), each.getValue().header().storageId()));
         }
-        int count = log.placement().nodes().size();
+        int count = replicas.placement().nodes().size();
         if (members.size() < count) {
             return;
         }
-        for (NodeId node : log.placement().nodes()) {
-            if (!promises.containsKey(node)) {
+        for (NodeId node : replicas.placement().nodes()) {
+            if (!granted.containsKey(node)) {
                 members.add(new Member(node, Member.NO_STORAGE));
             }
         }
@@ -264,7 +268,7 @@ final class Candidate extends RoleState {
     /// release (V1); 0 while one of them has not told its versions}
     private int sharedVersion() {
         int shared = host.settings().versions().max();
-        for (NodeId node : promises.keySet()) {
+        for (NodeId node : granted.keySet()) {
             ProtocolVersions spoken = replica.detector.versionsOf(node);
             if (spoken == null) {
                 return 0;
@@ -280,7 +284,7 @@ final class Candidate extends RoleState {
     private List<NodeId> bestHolders() {
         LogPosition best = log.last();
         List<NodeId> holders = new ArrayList<>();
-        for (Map.Entry<NodeId, TakeoverPromise> each : promises.entrySet()) {
+        for (Map.Entry<NodeId, TakeoverPromise> each : granted.entrySet()) {
             int compared = ReplicaLog.compareEnds(each.getValue().last(), best);
             if (compared > 0) {
                 best = each.getValue().last();
@@ -340,7 +344,7 @@ final class Candidate extends RoleState {
     @Override
     void onTimer(long nowNanos) {
         if (nowNanos >= givesUpAt) {
-            fail("no progress with promises of " + promises.keySet());
+            fail("no progress with promises of " + granted.keySet());
             return;
         }
         host.wakeBy(givesUpAt);

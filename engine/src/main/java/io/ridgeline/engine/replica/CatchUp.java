@@ -108,7 +108,9 @@ final class CatchUp {
         context.wakeBy(retryAt);
         lastRequestAt = context.now();
         context.send(
-                from, Lane.CONTROL, new PartitionSyncRequest(log.header(), purpose, previous, 0));
+                from,
+                Lane.CONTROL,
+                new PartitionSyncRequest(log.promises().header(), purpose, previous, 0));
     }
 
     /// {@return whether a page is the answer to the last request}
@@ -142,10 +144,12 @@ final class CatchUp {
         // Writes may be waiting for a voter, so only the others are limited.
         if (purpose == SyncPurpose.FOLLOW
                 && !isHurried
-                && !log.isVoter()
+                && !log.replicas().isVoter()
                 && page.previous().index() < backlogEnd) {
             pausedUntil =
-                    context.copyThrottle().charge(page.entryBytes(), lastRequestAt, context.now());
+                    context.budgets()
+                            .copyThrottle()
+                            .charge(page.entryBytes(), lastRequestAt, context.now());
         }
         if (log.lastIndex() >= page.sourceLast().index()) {
             isHurried = false;

@@ -1,17 +1,11 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.command.AdminCommand;
-import io.ridgeline.engine.command.CommandResult;
-import io.ridgeline.engine.command.CommandResult.Refused.Kind;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.coordinator.ConfigurationChanges;
 import io.ridgeline.engine.coordinator.DeferredReplies;
-import io.ridgeline.engine.coordinator.EndEntryProposer;
 import io.ridgeline.engine.coordinator.Failback;
-import io.ridgeline.engine.coordinator.KeyLocks;
 import io.ridgeline.engine.coordinator.LogVersionUpgrade;
 import io.ridgeline.engine.coordinator.MemberChanges;
-import io.ridgeline.engine.coordinator.Participant;
 import io.ridgeline.engine.coordinator.Progress;
 import io.ridgeline.engine.coordinator.QuorumAdaptation;
 import io.ridgeline.engine.coordinator.Replication;
@@ -37,11 +31,10 @@ import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.KeyLock;
 import io.ridgeline.engine.request.ReadIndexRequest;
-import io.ridgeline.engine.request.ReadIndexResult;
-import io.ridgeline.engine.request.TransactionStep;
 import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.engine.state.PartitionStatus.Degradation;
 import io.ridgeline.engine.state.Role;
+import io.ridgeline.engine.transaction.KeyLocks;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.quorum.Quorum;
@@ -49,7 +42,6 @@ import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.Collection;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The replica that orders the writes of its partition (Raft: the leader).
@@ -63,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 /// - A write is answered only at or below the watermark, in log order.
 ///
 /// It becomes a follower once it hears a higher epoch.
-final class Coordinator extends RoleState {
+public final class Coordinator extends RoleState {
     private final long epoch;
     private final Reason reason;
     private final @Nullable Configuration first;
@@ -73,7 +65,6 @@ final class Coordinator extends RoleState {
     private final Rounds rounds;
     private final Sequencer sequencer;
     private final KeyLocks locks;
-    private final Participant participant;
     private final ConfigurationChanges configurationChanges;
     private final QuorumAdaptation adaptation;
     private final MemberChanges memberChanges;
@@ -82,7 +73,8 @@ final class Coordinator extends RoleState {
     private final Restore restore;
     private final Transfer transfer;
     private final Failback failback;
-    final EndEntryProposer endProposer;
+    private final Admission admission;
+    private final WatermarkWaiters waiters;
 
     /// The index of the first entry of this epoch.
     private long epochStart;
@@ -92,8 +84,8 @@ final class Coordinator extends RoleState {
 
     private boolean isEpochConfirmed;
 
-    /// Whether a write quorum is in contact.
-    private boolean available = true;
+    /// Whether the role has ended. Damage can stop the partition in the middle of a handler.
+    private boolean hasLeft;
 
     /// Whether heartbeats claim that this replica coordinates.
     private boolean claims = true;
@@ -107,27 +99,29 @@ final class Coordinator extends RoleState {
     /// @param first the first configuration of an empty log; null otherwise
     Coordinator(PartitionReplica replica, Reason reason, @Nullable Configuration first) {
         super(replica);
-        this.epoch = log.promised();
+        this.epoch = promises.epoch();
         this.reason = reason;
         this.first = first;
+        this.waiters = replica.waiters;
         this.deferredReplies = new DeferredReplies(log, host);
-        this.replication = new Replication(log, host, replica.detector, host.recentBytes());
+        this.replication =
+                new Replication(log, host, replica.detector, host.budgets().recentBytes());
         this.rounds = new Rounds(log, host, replication);
         this.locks = new KeyLocks(log, host);
         this.sequencer =
                 new Sequencer(
                         log,
                         host,
-                        locks,
+                        locks::holdBack,
                         queue,
                         deferredReplies,
                         rounds,
                         replication,
                         replica.quorumContact);
-        this.participant = new Participant(log, host, sequencer, locks);
+
         this.configurationChanges = new ConfigurationChanges(log, host, sequencer);
         this.upgrade = new LogVersionUpgrade(log, host, replica.detector, configurationChanges);
-        this.restore = new Restore(log, host, replication, configurationChanges);
+        this.restore = new Restore(log, host, replication);
         this.transfer = new Transfer(log, host);
         this.failback =
                 new Failback(
@@ -143,9 +137,20 @@ final class Coordinator extends RoleState {
                         replica.quorumContact,
                         configurationChanges,
                         adaptation);
-        this.endProposer =
-                new EndEntryProposer(log, host, replica.detector, configurationChanges, locks);
-        this.suspensions = new Suspensions(log, host, replication, configurationChanges, failback);
+        this.suspensions = new Suspensions(log, host, replication);
+        this.admission =
+                new Admission(
+                        log,
+                        host,
+                        replica.quorumContact,
+                        transfer,
+                        restore,
+                        failback,
+                        locks,
+                        sequencer,
+                        deferredReplies,
+                        rounds,
+                        replication);
     }
 
     @Override
@@ -167,6 +172,7 @@ final class Coordinator extends RoleState {
             }
             EpochStart start = new EpochStart(host.settings().self(), reason);
             epochStart = sequencer.append(EntryKind.EPOCH_START, start.encode());
+            admission.onEpochStarted(epochStart);
         } catch (StorageException e) {
             if (e.kind() != StorageException.Kind.FULL) {
                 throw e;
@@ -179,195 +185,53 @@ final class Coordinator extends RoleState {
         onContactChanged();
     }
 
+    // ---- parts ----
+
+    /// {@return the gate for requests}
+    public Admission admission() {
+        return admission;
+    }
+
+    /// {@return the changes of the configuration}
+    public ConfigurationChanges changes() {
+        return configurationChanges;
+    }
+
+    /// {@return the progress of the other replicas}
+    public Replication replication() {
+        return replication;
+    }
+
+    /// {@return the transfer to another replica}
+    public Transfer transfer() {
+        return transfer;
+    }
+
+    /// {@return the choice of a successor}
+    public Failback failback() {
+        return failback;
+    }
+
+    /// {@return the upgrade of the log version}
+    public LogVersionUpgrade upgrade() {
+        return upgrade;
+    }
+
+    /// {@return the restore from a backup}
+    public Restore restore() {
+        return restore;
+    }
+
     // ---- requests ----
 
     @Override
-    void onExecute(ExecuteTransaction request) {
-        execute(request);
-        if (request.step() != null) {
-            locks.resume(this::execute, this::answerAfterRound);
-        }
-    }
-
-    private void execute(ExecuteTransaction request) {
-        if (transfer.isActive()) {
-            transfer.hold(request);
-            return;
-        }
-        if (host.isShuttingDown()) {
-            request.answer(new AppendResult.Stopping(host.partition()));
-            return;
-        }
-        if (log.memberships().isEmpty()) {
-            // Nothing could be confirmed, and the partition may have ended (E4).
-            request.answer(
-                    new AppendResult.Stopped(
-                            host.partition(), "the configuration is being repaired"));
-            return;
-        }
-        if (restore.isActive()) {
-            request.answer(
-                    new AppendResult.Stopped(
-                            host.partition(),
-                            "it is being restored; wait for 'ridgeline restore', or repeat it"));
-            return;
-        }
-        if (refuseByLineage(request)) {
-            return;
-        }
-        try {
-            locks.load();
-            TransactionStep step = request.step();
-            if (step == null) {
-                sequencer.decide(request, available);
-            } else {
-                participant.onStep(request, step, available);
-            }
-        } catch (StorageException e) {
-            // The write was not ordered.
-            onUnreadable(e);
-            request.answer(new AppendResult.Stopped(host.partition(), "damage is being repaired"));
-        }
-    }
-
-    /// {@return whether a split or merge is in the way of a write, so that it was refused}
-    private boolean refuseByLineage(ExecuteTransaction request) {
-        if (log.endEntry() != null
-                && !AncestorTrims.isFor(host.partition(), request.transaction())) {
-            // This node has not got the layout with the children yet (E4).
-            request.answer(
-                    new AppendResult.NotCoordinator(
-                            host.partition(), null, epoch, request.tried()));
-        } else if (!log.ancestry().isComplete()) {
-            failback.handOver();
-            request.answer(
-                    new AppendResult.Stopped(
-                            host.partition(), "an ancestor is being copied or repaired"));
-        } else if (endProposer.isDraining() && takesFirstLock(request.step())) {
-            request.answer(
-                    new AppendResult.Locked(
-                            host.partition(), request.transaction().partitionKey()));
-        } else {
-            return false;
-        }
-        return true;
-    }
-
-    /// An attempt that holds a lock in a draining partition may take more, or it could not finish.
-    private boolean takesFirstLock(@Nullable TransactionStep step) {
-        return step != null
-                && step.kind() == TransactionStep.Kind.PREPARE
-                && host.lineage().childrenOf(host.partition()).stream()
-                        .flatMap(child -> host.lineage().parentsOf(child).stream())
-                        .flatMap(parent -> Stream.ofNullable(host.replicaOf(parent)))
-                        .flatMap(parent -> parent.locks().stream())
-                        .noneMatch(lock -> lock.attempt().equals(step.attempt()));
-    }
-
-    /// {@return whether this coordinator orders writes at the moment, and knows the locks}
-    boolean acceptsWrites() {
-        return available && !transfer.isActive() && !host.isShuttingDown() && loadLocks();
-    }
-
-    void handOverTo(NodeId node) {
-        failback.handOverTo(node);
-    }
-
-    /// The log cannot be read where a decision depends on it.
-    private void onUnreadable(StorageException failure) {
-        if (failure.kind() != StorageException.Kind.DAMAGED) {
-            throw failure;
-        }
-        log.ancestry().searchForDamage();
-        failback.handOver();
-    }
-
-    /// {@return whether the locks are known}
-    private boolean loadLocks() {
-        try {
-            locks.load();
-            return true;
-        } catch (StorageException e) {
-            onUnreadable(e);
-            host.wakeBy(host.now() + host.timings().detectorNanos());
-            return false;
-        }
+    public void onExecute(ExecuteTransaction request) {
+        admission.onExecute(request);
     }
 
     @Override
     void onReadIndex(ReadIndexRequest request) {
-        if (!loadLocks()) {
-            request.answer(new ReadIndexResult.Stopped(host.partition()));
-        } else if (!locks.holdBack(request)) {
-            answerAfterRound(request);
-        }
-    }
-
-    /// Answers a linearizable read once a round shows that no other replica coordinates.
-    private void answerAfterRound(ReadIndexRequest request) {
-        if (!available) {
-            request.answer(
-                    new ReadIndexResult.QuorumUnavailable(
-                            host.partition(),
-                            replica.quorumContact.needed(),
-                            replica.quorumContact.reachable()));
-        } else if (deferredReplies.isFull()) {
-            request.refuseOverloaded("waiting reads", host.timings());
-        } else {
-            long dependsOn = Math.max(epochStart, locks.lastUnlockIndex());
-            deferredReplies.add(request, dependsOn, rounds.join());
-            replication.confirmNow();
-            host.touch();
-        }
-    }
-
-    @Override
-    void onCommand(AdminCommand command) {
-        if (log.memberships().isEmpty()) {
-            command.reply()
-                    .accept(
-                            new CommandResult.Refused(
-                                    Kind.CATCHING_UP, "the configuration is being repaired"));
-            return;
-        }
-        switch (command) {
-            case AdminCommand.TransferCoordinator transferCommand -> onTransfer(transferCommand);
-            case AdminCommand.ChangeQuorum change -> configurationChanges.onQuorum(change);
-            case AdminCommand.SkipEvent skip -> configurationChanges.onSkip(skip);
-            case AdminCommand.FinishUpgrade finish -> upgrade.onCommand(finish);
-            case AdminCommand.ChangeReplica change -> suspensions.onCommand(change);
-            case AdminCommand.RestoreStep step ->
-                    restore.onCommand(
-                            step, available && !transfer.isActive() && !host.isShuttingDown());
-            case AdminCommand.SyncReplica _ -> command.reply().accept(new CommandResult.Done());
-            case AdminCommand.Recover _, AdminCommand.Rejoin _ ->
-                    throw log.violation("not a command for a role: " + command);
-        }
-    }
-
-    private void onTransfer(AdminCommand.TransferCoordinator command) {
-        if (command.target().equals(host.self())) {
-            command.reply().accept(new CommandResult.Done());
-        } else if (log.memberships().latest().storageId(command.target()) == null) {
-            command.reply()
-                    .accept(
-                            new CommandResult.Refused(
-                                    Kind.INVALID,
-                                    command.target() + " is not a replica of the partition"));
-        } else if (log.memberships().latest().suspension(command.target()) != null) {
-            command.reply()
-                    .accept(
-                            new CommandResult.Refused(
-                                    Kind.WRONG_STATE,
-                                    command.target()
-                                            + " is out of service; choose another replica"));
-        } else if (transfer.isActive()) {
-            command.reply()
-                    .accept(new CommandResult.Refused(Kind.BUSY, "another transfer is under way"));
-        } else {
-            transfer.start(command.target(), command.forced(), true, command.reply());
-            transfer.onProgress(replication.of(command.target()));
-        }
+        admission.onReadIndex(request);
     }
 
     // ---- replicas ----
@@ -378,7 +242,7 @@ final class Coordinator extends RoleState {
         boolean mayBeRemoved =
                 message instanceof RemovalRequest
                         && isEpochConfirmed
-                        && log.isDispensable(sender.node());
+                        && replicas.isDispensable(sender.node());
         if (mayBeRemoved || replication.isRemoved(storageId)) {
             replication.remove(sender.node(), storageId);
             return;
@@ -433,7 +297,7 @@ final class Coordinator extends RoleState {
     }
 
     @Override
-    void onNewContact(NodeId node) {
+    public void onNewContact(NodeId node) {
         replication.onNewContact(node);
     }
 
@@ -451,7 +315,12 @@ final class Coordinator extends RoleState {
         long index = log.memberships().confirmedIndex(this::durable);
         if (index > log.watermark().index() && index >= epochStart) {
             log.confirm(index);
-            replica.answerConfirmed();
+            if (waiters.publishIfMoved()) {
+                if (!hasLeft) {
+                    onConfirmed();
+                }
+                waiters.answer();
+            }
         }
     }
 
@@ -459,7 +328,7 @@ final class Coordinator extends RoleState {
         if (!node.equals(host.self())) {
             return replication.durable(node, storageId);
         }
-        return storageId.equals(log.storageId()) || log.isSole() ? log.durableIndex() : -1;
+        return storageId.equals(log.storageId()) || replicas.isSole() ? log.durableIndex() : -1;
     }
 
     @Override
@@ -470,7 +339,10 @@ final class Coordinator extends RoleState {
             if (request != null) {
                 request.answer(
                         AppendResult.Appended.of(
-                                host.partition(), log.history(), request.transaction(), false));
+                                host.partition(),
+                                promises.history(),
+                                request.transaction(),
+                                false));
             }
         }
         if (!isEpochConfirmed && watermark >= epochStart) {
@@ -480,7 +352,7 @@ final class Coordinator extends RoleState {
             checkConfiguredQuorum();
             configurationChanges.onEpochConfirmed();
             failback.begin(reason);
-            loadLocks();
+            admission.loadLocks();
         }
         configurationChanges.onConfirmed(watermark);
         restore.onConfirmed(watermark);
@@ -500,7 +372,7 @@ final class Coordinator extends RoleState {
         Configuration logged = log.memberships().latest();
         Quorum configured = host.settings().quorumOf(logged.members().size());
         if (!configured.equals(logged.quorum())
-                && log.adaptation().mode() == AdaptationPolicy.Mode.OFF) {
+                && replicas.adaptation().mode() == AdaptationPolicy.Mode.OFF) {
             host.record(
                     new EngineEvent.ConfigurationDiffers(
                             host.partition(), configured.toString(), logged.quorum().toString()));
@@ -510,7 +382,7 @@ final class Coordinator extends RoleState {
     // ---- contact ----
 
     @Override
-    void onContactChanged() {
+    public void onContactChanged() {
         reviewQuorumContact();
         reviewMembers();
         upgrade.review();
@@ -526,8 +398,7 @@ final class Coordinator extends RoleState {
 
     private void reviewQuorumContact() {
         boolean isQuorum = replica.quorumContact.isQuorum();
-        if (isQuorum != available) {
-            available = isQuorum;
+        if (admission.setAvailable(isQuorum)) {
             host.record(new EngineEvent.QuorumChanged(host.partition(), epoch, isQuorum));
         }
         if (isQuorum || replica.quorumContact.canAdapt()) {
@@ -552,7 +423,7 @@ final class Coordinator extends RoleState {
     }
 
     @Override
-    void onSlowDisk() {
+    public void onSlowDisk() {
         failback.handOver();
     }
 
@@ -577,7 +448,7 @@ final class Coordinator extends RoleState {
         }
         expireWrites(nowNanos);
         deferredReplies.onTimer(nowNanos);
-        if (loadLocks()) {
+        if (admission.loadLocks()) {
             locks.onTimer(nowNanos);
         }
         replication.onTimer(nowNanos);
@@ -586,7 +457,7 @@ final class Coordinator extends RoleState {
         }
         upgrade.review();
         failback.onTimer(nowNanos);
-        transfer.onTimer(nowNanos).forEach(this::onExecute);
+        transfer.onTimer(nowNanos).forEach(admission::onExecute);
         reviewMembers();
     }
 
@@ -604,7 +475,7 @@ final class Coordinator extends RoleState {
     }
 
     @Override
-    void endTurn() {
+    public void endTurn() {
         rounds.endTurn();
         countRounds();
         replication.endTurn();
@@ -619,8 +490,13 @@ final class Coordinator extends RoleState {
     // ---- the end ----
 
     @Override
-    void onShutdown() {
+    public void onShutdown() {
         failback.handOver();
+    }
+
+    /// {@return whether the role has ended}
+    public boolean hasLeft() {
+        return hasLeft;
     }
 
     @Override
@@ -629,7 +505,7 @@ final class Coordinator extends RoleState {
     }
 
     @Override
-    Collection<KeyLock> locks() {
+    public Collection<KeyLock> locks() {
         return locks.all();
     }
 
@@ -650,6 +526,7 @@ final class Coordinator extends RoleState {
 
     @Override
     void onLeft() {
+        hasLeft = true;
         replication.end();
         locks.end();
     }

@@ -70,7 +70,7 @@ final class DeposedWrites {
                             confirmed
                                     ? AppendResult.Appended.of(
                                             context.partition(),
-                                            log.history(),
+                                            log.promises().history(),
                                             write.request().transaction(),
                                             false)
                                     : new AppendResult.Discarded(context.partition()));

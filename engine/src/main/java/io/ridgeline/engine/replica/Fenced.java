@@ -19,7 +19,7 @@ final class Fenced extends RoleState {
     }
 
     @Override
-    String stopReason() {
+    public String stopReason() {
         return "the partition was recovered without this replica: run 'ridgeline partition rejoin %s --node %s --export FILE'"
                 .formatted(host.partition(), host.self());
     }

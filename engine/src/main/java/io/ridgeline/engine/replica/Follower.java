@@ -1,8 +1,5 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.command.AdminCommand;
-import io.ridgeline.engine.command.CommandResult;
-import io.ridgeline.engine.command.CommandResult.Refused.Kind;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.log.EpochStart.Reason;
 import io.ridgeline.engine.log.PartitionWriteBuffer;
@@ -45,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// - A promise is answered once it and all entries before it are durable.
 ///
 /// The role ends when the replica becomes a candidate or stops.
-final class Follower extends RoleState {
+public final class Follower extends RoleState {
     private final PartitionWriteBuffer buffer;
     private final CatchUp catchUp;
     private final TakeoverTimer takeoverTimer;
@@ -76,7 +73,7 @@ final class Follower extends RoleState {
     /// @param failedTakeovers the number of failed takeovers since there was a leader
     Follower(PartitionReplica replica, int failedTakeovers) {
         super(replica);
-        buffer = new PartitionWriteBuffer(host.limits(), host.bufferedBytes());
+        buffer = new PartitionWriteBuffer(host.limits(), host.budgets().bufferedBytes());
         catchUp = new CatchUp(log, host, SyncPurpose.FOLLOW);
         takeoverTimer =
                 new TakeoverTimer(
@@ -97,8 +94,8 @@ final class Follower extends RoleState {
 
     @Override
     void begin() {
-        isVoter = log.isVoter();
-        matchedEpoch = log.promised();
+        isVoter = replicas.isVoter();
+        matchedEpoch = promises.epoch();
         review();
     }
 
@@ -124,7 +121,8 @@ final class Follower extends RoleState {
             }
             case ConfirmTransaction(_, LogPosition watermark) -> onWatermark(watermark);
             case RoundRequest(_, long round) ->
-                    host.send(sender.node(), Lane.CONTROL, new RoundAnswer(log.header(), round));
+                    host.send(
+                            sender.node(), Lane.CONTROL, new RoundAnswer(promises.header(), round));
             case TransferConsent(_, boolean placed) -> onConsent(placed);
             case MemoryLost(_, long acknowledged) -> onMemoryLost(sender, acknowledged);
             case RemovalConsent _ -> throw log.violation("not a message for a role: " + message);
@@ -146,8 +144,8 @@ final class Follower extends RoleState {
     /// After a higher epoch was promised, or learned with confirmed entries, nothing of a lower one
     /// may be acknowledged or copied (C3).
     private void leaveLowerEpoch() {
-        if (matchedEpoch != log.promised()) {
-            startEpoch(log.promised());
+        if (matchedEpoch != promises.epoch()) {
+            startEpoch(promises.epoch());
         }
     }
 
@@ -231,7 +229,7 @@ final class Follower extends RoleState {
         host.send(
                 sender.node(),
                 Lane.CONTROL,
-                new ReplicateRefusal(log.header(), previous, log.last(), conflict));
+                new ReplicateRefusal(promises.header(), previous, log.last(), conflict));
     }
 
     /// Applies buffered writes that the log has reached, as if they had just arrived (H15).
@@ -241,7 +239,7 @@ final class Follower extends RoleState {
             if (next == null) {
                 return;
             }
-            if (next.epoch() == log.promised()) {
+            if (next.epoch() == promises.epoch()) {
                 onWrite(sender, next);
             }
         }
@@ -254,7 +252,7 @@ final class Follower extends RoleState {
 
     @Override
     void onPage(Incarnation sender, PartitionSyncResponse page) {
-        if (!catchUp.expects(sender, page) || page.epoch() != log.promised()) {
+        if (!catchUp.expects(sender, page) || page.epoch() != promises.epoch()) {
             return;
         }
         if (!page.matches()) {
@@ -286,7 +284,7 @@ final class Follower extends RoleState {
     /// The digest of the coordinator shows entries that this replica lacks (H7).
     @Override
     void onCoordinatorDigest(Incarnation sender, DigestEntry entry) {
-        if (entry.epoch() != log.promised()
+        if (entry.epoch() != promises.epoch()
                 || !sender.equals(replica.leadership.coordinatorOf(entry.epoch()))) {
             return;
         }
@@ -318,7 +316,7 @@ final class Follower extends RoleState {
     /// Reports that a readmitted replica votes again.
     private void checkVote() {
         boolean wasVoter = isVoter;
-        isVoter = log.isNamed();
+        isVoter = replicas.isNamed();
         if (isVoter && !wasVoter) {
             host.record(new EngineEvent.BecameVoter(host.partition()));
             review();
@@ -346,12 +344,12 @@ final class Follower extends RoleState {
             host.send(
                     to.node(),
                     Lane.CONTROL,
-                    new TakeoverPromise(log.header(), last, log.watermark()));
+                    new TakeoverPromise(promises.header(), last, log.watermark()));
         }
     }
 
     private void onConsent(boolean placed) {
-        if (log.isVoter() && log.isIntact() && !host.isShuttingDown()) {
+        if (replicas.isVoter() && log.isIntact() && !host.isShuttingDown()) {
             Candidate.start(replica, placed ? Reason.PLACED : Reason.PREFERRED, 0);
         }
     }
@@ -398,20 +396,20 @@ final class Follower extends RoleState {
     }
 
     @Override
-    void onContactChanged() {
+    public void onContactChanged() {
         review();
     }
 
     /// Acknowledges the entries that are durable and matched.
     @Override
-    void endTurn() {
+    public void endTurn() {
         boolean damaged = !log.isIntact();
-        if (damaged != reportedDamage && matched > 0 && matchedEpoch == log.promised()) {
+        if (damaged != reportedDamage && matched > 0 && matchedEpoch == promises.epoch()) {
             Incarnation coordinator = replica.leadership.coordinatorOf(matchedEpoch);
             ackTo = coordinator == null ? ackTo : coordinator.node();
         }
         NodeId to = ackTo;
-        boolean isDue = !log.awaitsSync() || (synced && log.isEpochDurable());
+        boolean isDue = !log.awaitsSync() || (synced && promises.isDurable());
         if (to == null || !isDue) {
             return;
         }
@@ -425,7 +423,8 @@ final class Follower extends RoleState {
         host.send(
                 to,
                 Lane.CONTROL,
-                new ReplicateWriteAck(log.header(matchedEpoch), index, log.lastIndex(), damaged));
+                new ReplicateWriteAck(
+                        promises.header(matchedEpoch), index, log.lastIndex(), damaged));
     }
 
     // ---- requests ----
@@ -450,7 +449,7 @@ final class Follower extends RoleState {
         held.removeIf(request -> {
             boolean expired = request.deadlineNanos() <= nowNanos;
             if (expired) {
-                replica.refuse(request);
+                forwarder.refuse(request);
             }
             return expired;
         });
@@ -458,36 +457,19 @@ final class Follower extends RoleState {
     }
 
     private void refuseHeld() {
-        held.forEach(replica::refuse);
+        held.forEach(forwarder::refuse);
         held.clear();
     }
 
-    @Override
-    void onCommand(AdminCommand command) {
-        boolean forcedHere =
-                command instanceof AdminCommand.TransferCoordinator transfer
-                        && transfer.forced()
-                        && transfer.target().equals(host.self());
-        if (command instanceof AdminCommand.SyncReplica) {
-            catchUp.hurry();
-            command.reply().accept(new CommandResult.Done());
-        } else if (!forcedHere) {
-            super.onCommand(command);
-        } else if (!log.isVoter() || !log.isIntact()) {
-            command.reply()
-                    .accept(
-                            new CommandResult.Refused(
-                                    Kind.CATCHING_UP, "the replica here may not coordinate"));
-        } else {
-            Candidate.start(replica, Reason.PLACED, 0);
-            command.reply().accept(new CommandResult.Unknown("takeover begun"));
-        }
+    /// Catches up at once, and without a rate limit.
+    public void hurry() {
+        catchUp.hurry();
     }
 
     // ---- the end ----
 
     @Override
-    void onShutdown() {
+    public void onShutdown() {
         refuseHeld();
     }
 

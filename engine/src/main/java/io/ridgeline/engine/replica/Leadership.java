@@ -3,6 +3,7 @@ package io.ridgeline.engine.replica;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.NodeMap;
 import io.ridgeline.engine.context.ReplicaContext;
+import io.ridgeline.engine.log.Promises;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.NodeMessage.Phase;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
@@ -15,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A claim from a digest is valid until the node's next digest. A claim that follows from another
 /// message expires unless a digest confirms it, because the message may have been delayed for long.
-final class Leadership {
+public final class Leadership {
     private final ReplicaLog log;
+    private final Promises promises;
     private final ReplicaContext context;
     private final FailureDetector detector;
     private final NodeMap<Claim> claims = new NodeMap<>();
@@ -28,9 +30,10 @@ final class Leadership {
 
     Leadership(ReplicaLog log, ReplicaContext context, FailureDetector detector) {
         this.log = log;
+        this.promises = log.promises();
         this.context = context;
         this.detector = detector;
-        this.heardEpoch = log.promised();
+        this.heardEpoch = promises.epoch();
     }
 
     // ---- epochs ----
@@ -63,13 +66,13 @@ final class Leadership {
 
     /// {@return the highest epoch that is promised or has a known coordinator}
     long epoch() {
-        return Math.max(log.promised(), coordinatorEpoch);
+        return Math.max(promises.epoch(), coordinatorEpoch);
     }
 
     /// {@return the other node that coordinates the partition; null if it is not known}
     @Nullable NodeId coordinator() {
         @Nullable NodeId best = null;
-        long epoch = log.promised();
+        long epoch = promises.epoch();
         if (coordinator != null && coordinatorEpoch >= epoch) {
             // A former member learns of later coordinators only from their claims.
             best = coordinator.node();
@@ -98,7 +101,7 @@ final class Leadership {
     }
 
     /// Concludes from another message that a node leads. That counts for a while.
-    void infer(NodeId node, long epoch, Phase phase) {
+    public void infer(NodeId node, long epoch, Phase phase) {
         long until = context.now() + context.timings().takeoverNanos();
         Claim known = claims.get(node);
         if (known != null
@@ -127,14 +130,14 @@ final class Leadership {
 
     /// {@return whether a live node claims to coordinate or to take over, in an epoch that this
     /// replica would accept}
-    boolean isLed() {
+    public boolean isLed() {
         return isLed(detector::isAlive);
     }
 
     private boolean isLed(Predicate<NodeId> inReach) {
         long now = context.now();
         for (Claim claim : claims.values()) {
-            if (claim.epoch() >= log.promised()
+            if (claim.epoch() >= promises.epoch()
                     && claim.phase() != Phase.NONE
                     && claim.untilNanos() > now
                     && inReach.test(claim.node())) {
@@ -146,7 +149,7 @@ final class Leadership {
 
     /// {@return whether the claims of all other members are known}
     boolean claimsKnown() {
-        for (NodeId member : log.members()) {
+        for (NodeId member : log.replicas().nodes()) {
             if (!member.equals(context.self()) && !detector.claimsKnown(member)) {
                 return false;
             }
@@ -157,17 +160,17 @@ final class Leadership {
     /// {@return this replica's answer to a poll}
     ///
     /// @param leads whether this replica itself claims to lead
-    PollAnswer pollAnswer(long nonce, boolean leads) {
+    public PollAnswer pollAnswer(long nonce, boolean leads) {
         // The sender has waited for its turn, so a node without a connection counts as gone.
         boolean gone =
                 !leads
                         && !isLed(node -> detector.isAlive(node) && detector.isConnected(node))
                         && claimsKnown();
         return new PollAnswer(
-                log.header(),
+                promises.header(),
                 nonce,
                 gone,
-                log.isVoter() || log.mayBeFoundingMember(),
+                log.replicas().isVoter() || promises.mayBeFoundingMember(),
                 log.isIntact(),
                 log.last(),
                 log.watermark());

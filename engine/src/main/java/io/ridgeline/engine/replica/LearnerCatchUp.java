@@ -2,6 +2,7 @@ package io.ridgeline.engine.replica;
 
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
+import io.ridgeline.engine.log.Promises;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.log.ReplicaLog.Applied;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
@@ -21,6 +22,7 @@ import java.util.List;
 /// Its readmission may be among them. Then it can become a candidate again.
 final class LearnerCatchUp {
     private final ReplicaLog log;
+    private final Promises promises;
     private final ReplicaHost context;
     private final FailureDetector detector;
     private final Leadership leadership;
@@ -41,6 +43,7 @@ final class LearnerCatchUp {
     LearnerCatchUp(
             ReplicaLog log, ReplicaHost context, FailureDetector detector, Leadership leadership) {
         this.log = log;
+        this.promises = log.promises();
         this.context = context;
         this.detector = detector;
         this.leadership = leadership;
@@ -58,7 +61,7 @@ final class LearnerCatchUp {
     }
 
     private boolean isNeeded() {
-        return !log.isVoter() && !leadership.isLed();
+        return !log.replicas().isVoter() && !leadership.isLed();
     }
 
     void onTimer(long nowNanos) {
@@ -77,7 +80,7 @@ final class LearnerCatchUp {
 
     private void request(LogPosition previous) {
         List<NodeId> others = new ArrayList<>();
-        for (NodeId member : log.members()) {
+        for (NodeId member : log.replicas().nodes()) {
             if (!member.equals(context.self()) && detector.isAlive(member)) {
                 others.add(member);
             }
@@ -90,7 +93,7 @@ final class LearnerCatchUp {
         context.send(
                 others.get(Math.floorMod(turn, others.size())),
                 Lane.CONTROL,
-                new PartitionSyncRequest(log.header(), SyncPurpose.LEARN, previous, 0));
+                new PartitionSyncRequest(promises.header(), SyncPurpose.LEARN, previous, 0));
     }
 
     void onPage(Incarnation sender, PartitionSyncResponse page) {
@@ -110,11 +113,11 @@ final class LearnerCatchUp {
             return;
         }
         long epoch = page.end().epoch();
-        if (log.isFarAbove(epoch)) {
+        if (promises.isFarAbove(epoch)) {
             return;
         }
-        if (epoch > log.promised()) {
-            log.raise(epoch, sender);
+        if (epoch > promises.epoch()) {
+            promises.raise(epoch, sender);
         }
         try {
             if (log.apply(page.previous(), page.entries(), epoch) == Applied.HELD) {
@@ -123,7 +126,8 @@ final class LearnerCatchUp {
                                 context.partition(), sender.node(), page.previous().index() + 1));
                 log.takeWatermark(page.confirmed());
                 requestAt =
-                        context.copyThrottle()
+                        context.budgets()
+                                .copyThrottle()
                                 .charge(page.entryBytes(), lastRequestAt, context.now());
                 isCopying = true;
                 context.wakeBy(requestAt);

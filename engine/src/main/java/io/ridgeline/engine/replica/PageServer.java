@@ -1,6 +1,7 @@
 package io.ridgeline.engine.replica;
 
 import io.ridgeline.engine.context.ReplicaContext;
+import io.ridgeline.engine.log.Promises;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
@@ -17,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// the candidate to whom this log was promised (H16).
 final class PageServer {
     private final ReplicaLog log;
+    private final Promises promises;
     private final ReplicaContext context;
 
     PageServer(ReplicaLog log, ReplicaContext context) {
         this.log = log;
+        this.promises = log.promises();
         this.context = context;
     }
 
@@ -52,12 +55,12 @@ final class PageServer {
 
     /// The last index that the sender of a request may see.
     private long bound(Incarnation sender, PartitionSyncRequest request, boolean isCoordinator) {
-        boolean inEpoch = request.epoch() == log.promised();
+        boolean inEpoch = request.epoch() == promises.epoch();
         boolean all =
                 switch (request.purpose()) {
                     case FOLLOW -> inEpoch && isCoordinator;
                     case ADOPT ->
-                            inEpoch && log.isPromiseSaved() && log.promisedTo().equals(sender);
+                            inEpoch && promises.isSaved() && promises.promisedTo().equals(sender);
                     case REPAIR, LEARN -> false;
                 };
         return all ? log.lastIndex() : log.watermark().index();
@@ -72,10 +75,10 @@ final class PageServer {
         long end = entries.isEmpty() ? request.previous().index() : entries.getLast().index();
         long confirmed = matches ? Math.min(end, log.watermark().index()) : 0;
         return new PartitionSyncResponse(
-                log.header(
+                promises.header(
                         request.purpose().isOfConfirmedEntries()
                                 ? request.epoch()
-                                : log.promised()),
+                                : promises.epoch()),
                 request.purpose(),
                 request.previous(),
                 matches,

@@ -1,16 +1,12 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.command.AdminCommand;
-import io.ridgeline.engine.command.CommandResult;
-import io.ridgeline.engine.command.CommandResult.Refused.Kind;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.coordinator.FailbackDelay;
-import io.ridgeline.engine.coordinator.Progress;
 import io.ridgeline.engine.coordinator.QuorumContact;
-import io.ridgeline.engine.log.Configuration;
-import io.ridgeline.engine.log.Member;
+import io.ridgeline.engine.log.Promises;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.log.ReplicaSet;
 import io.ridgeline.engine.message.FromCoordinator;
 import io.ridgeline.engine.message.FromCoordinator.RemovalConsent;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
@@ -31,17 +27,11 @@ import io.ridgeline.engine.message.ToCoordinator;
 import io.ridgeline.engine.message.ToCoordinator.RemovalRequest;
 import io.ridgeline.engine.message.ToCoordinator.Superseded;
 import io.ridgeline.engine.request.AppendCondition;
-import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.request.ExecuteTransaction;
-import io.ridgeline.engine.request.KeyLock;
 import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.request.ReadIndexRequest.Level;
-import io.ridgeline.engine.request.ReadIndexResult;
-import io.ridgeline.engine.state.PartitionStatus;
-import io.ridgeline.engine.state.PartitionStatus.ReplicaStatus;
-import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.Placement;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.spi.Incarnation;
@@ -49,14 +39,9 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.Condition;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.transport.Lane;
-import java.util.Collection;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// One partition's replica on this node: its log, and its current role.
@@ -74,11 +59,15 @@ public final class PartitionReplica {
     final ReplicaHost host;
     final FailureDetector detector;
     final ReplicaLog log;
+    private final Promises promises;
+    private final ReplicaSet replicas;
     final Leadership leadership;
     final DeposedWrites deposedWrites;
     final QuorumContact quorumContact;
     final FailbackDelay failbackDelay;
 
+    final RequestForwarder forwarder;
+    final WatermarkWaiters waiters;
     private final WaitingReads waitingReads;
     private final PageServer pageServer;
     private final Recovery recovery;
@@ -86,9 +75,6 @@ public final class PartitionReplica {
 
     /// The highest history that another replica has mentioned.
     private int heardHistory;
-
-    /// The index of the watermark up to which requests are answered.
-    private long answeredIndex;
 
     /// Opens the replica; [#start] makes it act.
     ///
@@ -98,6 +84,8 @@ public final class PartitionReplica {
         this.host = host;
         this.detector = detector;
         this.log = new ReplicaLog(host, placement, storage);
+        this.promises = log.promises();
+        this.replicas = log.replicas();
         this.leadership = new Leadership(log, host, detector);
         this.deposedWrites = new DeposedWrites(log, host);
         this.waitingReads = new WaitingReads(log, host);
@@ -105,25 +93,26 @@ public final class PartitionReplica {
         this.recovery = new Recovery(this);
         this.pageServer = new PageServer(log, host);
         this.failbackDelay = new FailbackDelay(host.timings().transferHoldNanos());
-        this.answeredIndex = log.watermark().index();
+        this.forwarder = new RequestForwarder(this, waitingReads);
+        this.waiters = new WatermarkWaiters(log, host, deposedWrites, waitingReads);
         this.role = new Stopped(this, "not started");
     }
 
     /// Starts as a follower, even if the last incarnation of this node was the coordinator (C6).
     public void start() {
         log.repair().start();
-        log.savePromiseOfLastEntry();
-        log.enterForkedHistory();
+        promises.saveLearnedEpoch();
+        promises.enterForkedHistory();
         if (log.condition() instanceof Condition.Blank
                 && log.lastIndex() == 0
-                && log.promised() > 0) {
+                && promises.epoch() > 0) {
             // An empty log with a promise would claim to be a founding member.
             log.format();
         }
-        if (log.isEmptyChild()) {
-            log.saveStorageId();
+        if (log.ancestry().isEmptyChild()) {
+            promises.saveStorageId();
         }
-        String unknownVersion = log.unknownVersion();
+        String unknownVersion = replicas.unknownVersion();
         become(unknownVersion.isEmpty() ? new Follower(this) : new Stopped(this, unknownVersion));
     }
 
@@ -132,15 +121,20 @@ public final class PartitionReplica {
     /// A message of another replica of the partition.
     public void onMessage(Incarnation sender, PartitionMessage message) {
         int history = message.header().history();
-        if (log.isFarAbove(message.epoch()) || history - log.history() > HISTORY_STEP_MAX) {
+        if (promises.isFarAbove(message.epoch())
+                || history - promises.history() > HISTORY_STEP_MAX) {
             recordRefused(
                     sender.node(),
                     message,
                     "epoch %d or history %d far above %d and %d"
-                            .formatted(message.epoch(), history, log.promised(), log.history()));
+                            .formatted(
+                                    message.epoch(),
+                                    history,
+                                    promises.epoch(),
+                                    promises.history()));
             return;
         }
-        if (history != log.history() && !joinHistory(history)) {
+        if (history != promises.history() && !joinHistory(history)) {
             onOtherHistory(sender, message, history);
             return;
         }
@@ -154,14 +148,14 @@ public final class PartitionReplica {
             case ToCoordinator answer -> {
                 yieldTo(answer.epoch());
                 // No coordinator tells a former member its epoch.
-                if (answer.epoch() == log.promised() || answer instanceof RemovalRequest) {
+                if (answer.epoch() == promises.epoch() || answer instanceof RemovalRequest) {
                     role.onReplicaMessage(sender, answer);
                 }
             }
             case Takeover takeover -> onTakeoverMessage(sender, takeover);
             case Sync sync -> onSyncMessage(sender, sync);
         }
-        String unknownVersion = log.unknownVersion();
+        String unknownVersion = replicas.unknownVersion();
         if (!unknownVersion.isEmpty()) {
             halt(unknownVersion, Cause.PARTITION_STOPPED);
         }
@@ -193,7 +187,7 @@ public final class PartitionReplica {
             case TakeoverRequest request -> onTakeoverRequest(sender, request);
             case TakeoverPromise promise -> {
                 yieldTo(promise.epoch());
-                if (promise.epoch() == log.promised()) {
+                if (promise.epoch() == promises.epoch()) {
                     role.onPromise(sender, promise);
                 }
             }
@@ -205,8 +199,8 @@ public final class PartitionReplica {
     }
 
     /// An end entry may name the storage id in the answer of a child, so it must be durable (E2).
-    boolean answersPolls() {
-        return !isStopped() && (log.isEpochDurable() || !log.isEmptyChild());
+    public boolean answersPolls() {
+        return !isStopped() && (promises.isDurable() || !log.ancestry().isEmptyChild());
     }
 
     private void onSyncMessage(Incarnation sender, Sync message) {
@@ -227,7 +221,7 @@ public final class PartitionReplica {
                     case LEARN -> role.onLearnerPage(sender, page);
                     case FOLLOW, ADOPT -> {
                         yieldTo(page.epoch());
-                        if (page.epoch() == log.promised()) {
+                        if (page.epoch() == promises.epoch()) {
                             role.onPage(sender, page);
                         }
                     }
@@ -240,7 +234,7 @@ public final class PartitionReplica {
     /// it again, but only after it has accepted that epoch.
     private void onRemovalConsent(RemovalConsent consent) {
         if (consent.removed().equals(log.storageId())
-                && consent.epoch() >= log.promised()
+                && consent.epoch() >= promises.epoch()
                 && !isFenced()) {
             host.remove();
         }
@@ -248,7 +242,7 @@ public final class PartitionReplica {
 
     /// {@return whether this replica has joined a higher history, because it has nothing to lose}
     private boolean joinHistory(int history) {
-        if (role.role() != Role.FOLLOWING || !log.joinHistory(history)) {
+        if (role.role() != Role.FOLLOWING || !promises.joinHistory(history)) {
             return false;
         }
         host.publish();
@@ -257,7 +251,7 @@ public final class PartitionReplica {
 
     /// After a recovery of an ancestor, an empty child joins its history, and an older log is
     /// fenced (E13).
-    void onAncestorRecovered(int history) {
+    public void onAncestorRecovered(int history) {
         if (history > highestHistory()) {
             if (!joinHistory(history)) {
                 fence(history);
@@ -277,11 +271,15 @@ public final class PartitionReplica {
     }
 
     private void onOtherHistory(Incarnation sender, PartitionMessage message, int history) {
-        recordRefused(sender.node(), message, "history " + history + ", ours is " + log.history());
-        if (history > log.history()) {
+        recordRefused(
+                sender.node(), message, "history " + history + ", ours is " + promises.history());
+        if (history > promises.history()) {
             fence(history);
         } else if (!(message instanceof Superseded)) {
-            host.send(sender.node(), Lane.CONTROL, new Superseded(log.header(), message.epoch()));
+            host.send(
+                    sender.node(),
+                    Lane.CONTROL,
+                    new Superseded(promises.header(), message.epoch()));
         }
     }
 
@@ -291,25 +289,25 @@ public final class PartitionReplica {
     /// @return whether this replica now follows the sender
     private boolean tryFollow(Incarnation sender, FromCoordinator message) {
         long epoch = message.epoch();
-        if (epoch < log.promised()) {
+        if (epoch < promises.epoch()) {
             // Without an answer, the clients of a deposed coordinator would wait for their
             // timeouts.
-            host.send(sender.node(), Lane.CONTROL, new Superseded(log.header(), epoch));
+            host.send(sender.node(), Lane.CONTROL, new Superseded(promises.header(), epoch));
             return false;
         }
         if (isStopped()) {
             return false;
         }
-        if (epoch > log.promised()) {
+        if (epoch > promises.epoch()) {
             // Followed even if the epoch was promised to another candidate (H3).
             depose(epoch, null);
-            if (log.promised() >= epoch) {
+            if (promises.epoch() >= epoch) {
                 // The only member takes over again at once.
-                host.send(sender.node(), Lane.CONTROL, new Superseded(log.header(), epoch));
+                host.send(sender.node(), Lane.CONTROL, new Superseded(promises.header(), epoch));
                 return false;
             }
-            log.raise(epoch, sender);
-        } else if (epoch == log.promised()) {
+            promises.raise(epoch, sender);
+        } else if (epoch == promises.epoch()) {
             Incarnation known = leadership.coordinatorOf(epoch);
             if (known != null && !known.equals(sender)) {
                 recordRefused(sender.node(), message, "epoch " + epoch + " is of " + known);
@@ -333,26 +331,28 @@ public final class PartitionReplica {
         }
         long epoch = request.epoch();
         boolean repeated =
-                epoch == log.promised() && log.isPromiseSaved() && log.promisedTo().equals(sender);
-        if (epoch <= log.promised() && !repeated) {
+                epoch == promises.epoch()
+                        && promises.isSaved()
+                        && promises.promisedTo().equals(sender);
+        if (epoch <= promises.epoch() && !repeated) {
             refuseTakeover(sender, epoch, false);
             return;
         }
         boolean mayPromise =
-                request.first() ? log.mayBegin() : request.members().contains(log.storageId());
-        if (!log.isVoter() && !mayPromise) {
+                request.first() ? replicas.mayBegin() : request.members().contains(log.storageId());
+        if (!replicas.isVoter() && !mayPromise) {
             recordRefused(sender.node(), request, "blank: may not promise");
             refuseTakeover(sender, epoch, true);
             return;
         }
         if (!repeated) {
             depose(epoch, sender.node());
-            if (log.promised() >= epoch) {
+            if (promises.epoch() >= epoch) {
                 // The only member takes over again at once.
                 refuseTakeover(sender, epoch, false);
                 return;
             }
-            log.promise(epoch, sender);
+            promises.promise(epoch, sender);
             host.record(new EngineEvent.Promised(host.partition(), epoch, sender.node()));
         }
         leadership.infer(sender.node(), epoch, Phase.TAKING_OVER);
@@ -361,7 +361,8 @@ public final class PartitionReplica {
     }
 
     private void refuseTakeover(Incarnation sender, long epoch, boolean blank) {
-        host.send(sender.node(), Lane.CONTROL, new TakeoverRefusal(log.header(), epoch, blank));
+        host.send(
+                sender.node(), Lane.CONTROL, new TakeoverRefusal(promises.header(), epoch, blank));
     }
 
     private void recordRefused(NodeId from, PartitionMessage message, String reason) {
@@ -377,8 +378,11 @@ public final class PartitionReplica {
         if (isStopped()) {
             return 0;
         }
-        if (request.epoch() < log.promised() && !request.purpose().isOfConfirmedEntries()) {
-            host.send(sender.node(), Lane.CONTROL, new Superseded(log.header(), request.epoch()));
+        if (request.epoch() < promises.epoch() && !request.purpose().isOfConfirmedEntries()) {
+            host.send(
+                    sender.node(),
+                    Lane.CONTROL,
+                    new Superseded(promises.header(), request.epoch()));
             return 0;
         }
         PartitionSyncResponse page = pageServer.read(sender, request, isCoordinating());
@@ -404,15 +408,15 @@ public final class PartitionReplica {
     ///   repeats every change until this node has heard it; otherwise it may have withdrawn the
     ///   claim already
     public void onDigest(Incarnation sender, DigestEntry entry, boolean knowsUs) {
-        int ahead = entry.history() - log.history();
-        if (ahead < 0 || ahead > HISTORY_STEP_MAX || log.isFarAbove(entry.epoch())) {
+        int ahead = entry.history() - promises.history();
+        if (ahead < 0 || ahead > HISTORY_STEP_MAX || promises.isFarAbove(entry.epoch())) {
             return;
         }
         if (ahead > 0 && !joinHistory(entry.history())) {
             fence(entry.history());
             // Epochs of different histories cannot be compared, and the claim counts in any case.
             leadership.onDigest(
-                    sender.node(), Math.max(entry.epoch(), log.promised()), entry.phase());
+                    sender.node(), Math.max(entry.epoch(), promises.epoch()), entry.phase());
             leadership.hear(entry.epoch());
             host.publish();
             return;
@@ -424,7 +428,7 @@ public final class PartitionReplica {
         }
         if (entry.phase() == Phase.COORDINATING) {
             yieldTo(entry.epoch());
-            if (entry.epoch() == log.promised()
+            if (entry.epoch() == promises.epoch()
                     && leadership.coordinatorOf(entry.epoch()) == null) {
                 leadership.follow(sender, entry.epoch());
             }
@@ -440,26 +444,16 @@ public final class PartitionReplica {
         role.onNewContact(node);
     }
 
-    /// There is a new connection to a node. Messages on the old one may be lost.
-    public void onConnected(NodeId node) {
-        role.onNewContact(node);
-    }
-
-    /// Nodes are alive or silent, or their claims are known.
-    public void onContactChanged() {
-        role.onContactChanged();
-    }
-
     /// The partition should be on other nodes from now on.
     public void onPlaced(List<NodeId> nodes) {
-        log.place(nodes);
+        replicas.place(nodes);
         role.onPlaced();
         role.onContactChanged();
         host.publish();
     }
 
     /// The replica was bootstrapped, or its ancestry has become complete or incomplete.
-    void onAncestryChanged() {
+    public void onAncestryChanged() {
         role.onContactChanged();
         host.digestChanged();
         host.publish();
@@ -467,13 +461,8 @@ public final class PartitionReplica {
 
     // ---- requests ----
 
-    /// Appends events, or forwards the request to the coordinator.
-    public void onExecute(ExecuteTransaction request) {
-        role.onExecute(request);
-    }
-
-    /// Announces a request that [#onExecute] will get soon. Only a coordinator will look anything
-    /// up.
+    /// Announces a request that [RoleState#onExecute] will get soon. Only a coordinator will look
+    /// anything up.
     public void prefetch(ExecuteTransaction request) {
         if (host.self().equals(coordinator())) {
             log.ancestry().prefetch(request.transaction());
@@ -494,135 +483,11 @@ public final class PartitionReplica {
         }
     }
 
-    /// {@return the locked keys, if this replica coordinates}
-    public Collection<KeyLock> locks() {
-        return role.locks();
-    }
-
-    /// Executes an operator's command.
-    public void onCommand(AdminCommand command) {
-        if (command instanceof AdminCommand.Recover recover) {
-            recovery.onCommand(recover);
-        } else if (command instanceof AdminCommand.Rejoin rejoin) {
-            rejoin.reply().accept(rejoin(rejoin));
-        } else if (command instanceof AdminCommand.SyncReplica && isStopped()) {
-            command.reply()
-                    .accept(
-                            new CommandResult.Refused(
-                                    Kind.WRONG_STATE,
-                                    isFenced()
-                                            ? role.stopReason()
-                                            : "the replica has stopped (%s); restart its node, or rebuild it"
-                                                    .formatted(role.stopReason())));
-        } else {
-            role.onCommand(command);
-        }
-    }
-
-    private CommandResult rejoin(AdminCommand.Rejoin command) {
-        if (!isFenced()) {
-            return new CommandResult.Refused(
-                    Kind.WRONG_STATE, "the replica on this node is not fenced; see the status");
-        } else if (!log.last().equals(command.expectedLast())) {
-            return new CommandResult.Refused(
-                    Kind.WRONG_STATE, "the log has changed since its export; export it again");
-        } else if (!leadership.isLed() && !log.isGivenUp()) {
-            return new CommandResult.Refused(
-                    Kind.REPLICAS_UNAVAILABLE,
-                    host.lineage().parentsOf(host.partition()).isEmpty()
-                            ? "the recovered partition has no coordinator, so this may be its last copy; start the other replicas first"
-                            : "the partition has no coordinator, so this may be its last copy; start the other replicas, let its parents rejoin, and repeat this once they have caught up");
-        }
-        host.remove();
-        return new CommandResult.Done();
-    }
-
-    /// Forwards a write to the coordinator, or refuses it.
-    void forward(ExecuteTransaction request) {
-        @Nullable NodeId to = coordinator();
-        if (host.isShuttingDown()) {
-            request.answer(new AppendResult.Stopping(host.partition()));
-        } else if (to == null
-                || to.equals(host.self())
-                || request.tried().contains(to)
-                || request.hops() >= host.limits().hopsMax()
-                || !detector.isAlive(to)) {
-            refuse(request);
-        } else {
-            host.forward(request, to);
-        }
-    }
-
-    /// Answers a linearizable read once this replica has everything that the coordinator had
-    /// confirmed when it was asked, or refuses the read.
-    void forward(ReadIndexRequest request) {
-        @Nullable NodeId to = coordinator();
-        if (to == null
-                || to.equals(host.self())
-                || !detector.isAlive(to)
-                || request.level() instanceof Level.LinearizableElsewhere) {
-            refuse(request);
-            return;
-        }
-        long deadline =
-                Math.min(request.deadlineNanos(), host.now() + host.timings().readIndexNanos());
-        host.forward(
-                new ReadIndexRequest(
-                        host.partition(),
-                        new Level.LinearizableElsewhere(request.partitionKey()),
-                        deadline,
-                        result -> onReadForwarded(request, result)),
-                to);
-    }
-
-    private void onReadForwarded(ReadIndexRequest request, ReadIndexResult result) {
-        if (!(result instanceof ReadIndexResult.Ready ready)) {
-            request.answer(result);
-        } else if (isStopped()) {
-            role.onReadIndex(request);
-        } else if (ready.history() != log.history()) {
-            refuse(request);
-        } else {
-            waitingReads.addIndex(request, ready.watermark().index());
-        }
-    }
-
-    /// Refuses a write that this replica cannot order.
-    void refuse(ExecuteTransaction request) {
-        NodeId coordinator = coordinator();
-        request.answer(
-                isCutOff(coordinator)
-                        ? new AppendResult.QuorumUnavailable(
-                                host.partition(), quorumContact.needed(), quorumContact.reachable())
-                        : new AppendResult.NotCoordinator(
-                                host.partition(), coordinator, log.promised(), request.tried()));
-    }
-
-    /// Refuses a read that only the coordinator can answer.
-    void refuse(ReadIndexRequest request) {
-        NodeId coordinator = coordinator();
-        request.answer(
-                isCutOff(coordinator)
-                        ? new ReadIndexResult.QuorumUnavailable(
-                                host.partition(), quorumContact.needed(), quorumContact.reachable())
-                        : new ReadIndexResult.NotCoordinator(
-                                host.partition(), coordinator, log.promised()));
-    }
-
-    /// Whether this replica is on the smaller side of a network partition: it hears no coordinator,
-    /// and no replica on this side can become one (R-CO-6).
-    private boolean isCutOff(@Nullable NodeId coordinator) {
-        return (coordinator == null || !detector.isAlive(coordinator)) && !quorumContact.isQuorum();
-    }
-
     /// Answers the requests that wait for the watermark, if it has moved.
-    void answerConfirmed() {
-        if (log.watermark().index() != answeredIndex) {
-            answeredIndex = log.watermark().index();
-            host.publish();
+    private void answerConfirmed() {
+        if (waiters.publishIfMoved()) {
             role.onConfirmed();
-            deposedWrites.onConfirmed();
-            waitingReads.onConfirmed();
+            waiters.answer();
         }
     }
 
@@ -656,19 +521,9 @@ public final class PartitionReplica {
         return !isStopped() && log.repair().onDamageReported(ranges);
     }
 
-    /// Sends the messages that were gathered in this turn.
-    public void endTurn() {
-        role.endTurn();
-    }
-
     /// Sends the watermark to a node that gets a write of another partition anyway.
     public void piggybackWatermark(NodeId node) {
         role.piggybackWatermark(node);
-    }
-
-    /// The last sync was slow, so a coordinator hands the partition over (H13).
-    public void onSlowDisk() {
-        role.onSlowDisk();
     }
 
     // ---- roles ----
@@ -682,19 +537,20 @@ public final class PartitionReplica {
         host.publish();
         host.record(
                 new EngineEvent.RoleChanged(
-                        host.partition(), log.promised(), next.role(), coordinator()));
+                        host.partition(), promises.epoch(), next.role(), coordinator()));
         next.begin();
         host.touch();
     }
 
-    RoleState role() {
+    /// {@return the current role, which takes the inputs that need no check by the replica}
+    public RoleState role() {
         return role;
     }
 
     /// Notes an epoch of another node, and becomes a follower if it is above the promised one.
     private void yieldTo(long epoch) {
         leadership.hear(epoch);
-        if (epoch > log.promised()) {
+        if (epoch > promises.epoch()) {
             depose(epoch, null);
         }
     }
@@ -708,15 +564,10 @@ public final class PartitionReplica {
             RoleState deposed = role;
             host.record(
                     new EngineEvent.Deposed(
-                            host.partition(), log.promised(), byEpoch, deposed.pendingWrites()));
+                            host.partition(), promises.epoch(), byEpoch, deposed.pendingWrites()));
             become(new Follower(this, deposed.failedTakeovers()));
             deposed.onDeposed(successor);
         }
-    }
-
-    /// The node is shutting down: hands the partition over.
-    public void onShutdown() {
-        role.onShutdown();
     }
 
     /// Stops the partition until the process is restarted, or for good.
@@ -737,17 +588,39 @@ public final class PartitionReplica {
         become(stopped);
     }
 
-    boolean isFenced() {
+    public boolean isFenced() {
         return role instanceof Fenced;
     }
 
     /// {@return the highest history of this replica and those that it has heard of}
     int highestHistory() {
-        return Math.max(log.history(), heardHistory);
+        return Math.max(promises.history(), heardHistory);
     }
 
-    boolean isStopped() {
+    public boolean isStopped() {
         return role.role() == Role.STOPPED;
+    }
+
+    // ---- parts ----
+
+    /// {@return the log}
+    public ReplicaLog log() {
+        return log;
+    }
+
+    /// {@return the services of the shard}
+    public ReplicaHost host() {
+        return host;
+    }
+
+    /// {@return the claims of other nodes to lead the partition}
+    public Leadership leadership() {
+        return leadership;
+    }
+
+    /// {@return the last-resort recovery}
+    public Recovery recovery() {
+        return recovery;
     }
 
     // ---- state ----
@@ -759,7 +632,7 @@ public final class PartitionReplica {
 
     /// {@return whether the log names this replica}
     public boolean isMember() {
-        return isCoordinating() || log.isNamed();
+        return isCoordinating() || replicas.isNamed();
     }
 
     /// {@return whether this replica coordinates}
@@ -768,13 +641,8 @@ public final class PartitionReplica {
     }
 
     /// {@return the coordinator, as far as is known}
-    @Nullable NodeId coordinator() {
+    public @Nullable NodeId coordinator() {
         return isCoordinating() ? host.self() : leadership.coordinator();
-    }
-
-    /// {@return all nodes that may hold the partition, this one included}
-    public Iterable<NodeId> members() {
-        return log.members();
     }
 
     /// {@return whether nothing is left to be answered or handed over}
@@ -786,91 +654,10 @@ public final class PartitionReplica {
     public DigestEntry digest() {
         return new DigestEntry(
                 host.partition(),
-                log.history(),
-                log.promised(),
+                promises.history(),
+                promises.epoch(),
                 role.phase(),
                 log.last(),
                 log.watermark());
-    }
-
-    /// {@return the state of this replica for readers}
-    public PartitionView published() {
-        LogPosition watermark = log.watermark();
-        long lastSequence = log.confirmedSequence();
-        if (log.isSequenceUnsure()) {
-            watermark = LogPosition.NONE;
-            lastSequence = -1;
-        }
-        return new PartitionView(
-                coordinator(),
-                leadership.epoch(),
-                log.history(),
-                watermark,
-                lastSequence,
-                role.role(),
-                log.isReadable() && log.isInService() && heardHistory <= log.history(),
-                log.skipped(),
-                log.forks(),
-                log.quorumInUse(),
-                log.origin(),
-                log.confirmedEnd());
-    }
-
-    /// {@return the state of this replica for operators}
-    public PartitionStatus status() {
-
-        int logVersion = 0;
-        SortedMap<NodeId, ReplicaStatus> replicas = new TreeMap<>();
-        if (log.memberships().isEmpty() || isCoordinating()) {
-            for (NodeId node : log.placement().nodes()) {
-                replicas.put(node, status(node, false, Member.NO_STORAGE));
-            }
-        }
-        if (!log.memberships().isEmpty()) {
-            Configuration configuration = log.memberships().latest();
-
-            logVersion = configuration.logVersion();
-            for (Member member : configuration.members()) {
-                replicas.put(member.node(), status(member.node(), true, member.storageId()));
-            }
-        }
-        return new PartitionStatus(
-                host.partition(),
-                role.role(),
-                log.promised(),
-                log.history(),
-                coordinator(),
-                log.isPermanentVoter(),
-                log.storageId(),
-                log.last(),
-                log.durableIndex(),
-                log.watermark(),
-                log.confirmedSequence(),
-                log.nextSequence(),
-                log.quorumInUse(),
-                logVersion,
-                role.pendingWrites(),
-                log.repair().damagedEntries(),
-                List.copyOf(replicas.values()),
-                role.stopReason(),
-                log.forks(),
-                isFenced(),
-                log.isEmptyChild() && !host.hasBegun(host.partition()),
-                log.confirmedEnd());
-    }
-
-    private ReplicaStatus status(NodeId node, boolean member, UUID storageId) {
-        boolean self = node.equals(host.self());
-        boolean alive = self || detector.isAlive(node);
-        long durable = -1;
-        long lag = -1;
-
-        if (isCoordinating()) {
-            Progress progress = role.progress(node);
-            durable = self ? log.durableIndex() : progress == null ? 0 : progress.acked();
-            lag = log.lastIndex() - durable;
-        }
-        return new ReplicaStatus(
-                node, member, storageId, alive, durable, lag, role.degradation(node));
     }
 }

@@ -2,9 +2,11 @@ package io.ridgeline.engine.replica;
 
 import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.command.CommandResult;
+import io.ridgeline.engine.command.CommandResult.Refused;
 import io.ridgeline.engine.command.CommandResult.Refused.Kind;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.log.Member;
+import io.ridgeline.engine.log.Promises;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.message.Takeover.PollRequest;
@@ -20,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A last-resort recovery: continues a partition that has lost its quorum with this replica alone.
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// 2. The replica stops, and appends a configuration with itself as the only member, and the
 ///    [Fork]. This single entry decides the recovery, so a crash cannot leave it half done.
 /// 3. Once the entry is durable, the replica starts again in the new history, and takes over (F2).
-final class Recovery {
+public final class Recovery {
     /// The start of 2026. Histories count the seconds from then on.
     private static final long ORIGIN_SECONDS = 1_767_225_600;
 
@@ -43,9 +46,11 @@ final class Recovery {
 
     private final PartitionReplica replica;
     private final ReplicaLog log;
+    private final Promises promises;
     private final ReplicaHost host;
     private final Map<NodeId, UUID> answered = new TreeMap<>();
     private AdminCommand.@Nullable Recover command;
+    private Supplier<@Nullable Refused> recheck = () -> null;
     private long nonce;
     private long decideAt;
     private long pollAt;
@@ -56,41 +61,28 @@ final class Recovery {
     Recovery(PartitionReplica replica) {
         this.replica = replica;
         this.log = replica.log;
+        this.promises = log.promises();
         this.host = replica.host;
     }
 
-    void onCommand(AdminCommand.Recover recover) {
-        String refusal =
-                command == null ? refusal(recover) : "another recovery is under way; try again";
-        if (!refusal.isEmpty()) {
-            recover.reply().accept(new CommandResult.Refused(Kind.BUSY, refusal));
-            return;
-        }
+    /// {@return whether a recovery is under way}
+    public boolean isActive() {
+        return command != null;
+    }
+
+    /// Begins the poll.
+    ///
+    /// @param check tells why this replica cannot continue the partition after the poll; null if it
+    ///   can
+    public void start(AdminCommand.Recover recover, Supplier<@Nullable Refused> check) {
         command = recover;
+        recheck = check;
         nonce = host.random().nextLong();
         answered.clear();
         answered.put(host.self(), log.storageId());
         pollAt = host.now();
         decideAt = host.now() + host.timings().detectorNanos();
         onTimer(host.now());
-    }
-
-    /// {@return why this replica cannot continue the partition; empty if it can}
-    private String refusal(AdminCommand.Recover recover) {
-        if (!log.last().equals(recover.expectedLast())) {
-            return "the log has changed since the dry run; repeat the dry run";
-        } else if (replica.role() instanceof Stopped stopped) {
-            return "this replica has stopped (%s); restart the node, or choose another replica"
-                    .formatted(stopped.stopReason());
-        } else if (log.memberships().isEmpty() || !log.isReadable()) {
-            return "this replica is empty or damaged, or lacks an ancestor; choose another one";
-        } else if (log.endEntry() == null
-                && host.lineage().childrenOf(host.partition()).stream().anyMatch(host::hasBegun)) {
-            return "the partition has ended, and this replica lacks its end; choose another one, or restore a backup";
-        } else if (replica.leadership.isLed()) {
-            return "another node coordinates the partition, so it needs no recovery; see the status";
-        }
-        return "";
     }
 
     void onPollAnswer(Incarnation sender, PollAnswer answer) {
@@ -123,23 +115,23 @@ final class Recovery {
 
     private void poll() {
         pollAt = host.now() + host.timings().heartbeatNanos();
-        for (NodeId member : log.members()) {
+        for (NodeId member : log.replicas().nodes()) {
             if (!answered.containsKey(member)) {
-                host.send(member, Lane.CONTROL, new PollRequest(log.header(), nonce));
+                host.send(member, Lane.CONTROL, new PollRequest(promises.header(), nonce));
             }
         }
     }
 
     private void decide(AdminCommand.Recover recover) {
-        String refusal = refusal(recover);
-        if (!refusal.isEmpty()) {
-            answer(new CommandResult.Refused(Kind.WRONG_STATE, refusal));
+        Refused refusal = recheck.get();
+        if (refusal != null) {
+            answer(refusal);
             return;
         }
 
         Fork fork =
                 new Fork(
-                        log.history(),
+                        promises.history(),
                         nextHistory(recover.timeMillis()),
                         log.confirmedSequence(),
                         recover.timeMillis(),
@@ -150,16 +142,16 @@ final class Recovery {
                         .forking(new Member(host.self(), log.storageId()), fork)
                         .encode();
         if (host.clientBytesFree() < payload.remaining() + Entry.HEADER_BYTES) {
-            answer(new CommandResult.Refused(Kind.DISK_FULL, "the disk is full; free some space"));
+            answer(Refused.DISK_FULL);
         } else if (recover.dryRun()) {
             answer(new CommandResult.Done());
         } else {
             replica.stop(new Stopped(replica, "being recovered"), Cause.PARTITION_STOPPED);
             written = fork;
             long epoch =
-                    Math.max(replica.leadership.heardEpoch(), log.promised())
+                    Math.max(replica.leadership.heardEpoch(), promises.epoch())
                             + host.random().nextLong(EPOCH_STEP, 2 * EPOCH_STEP);
-            log.promise(epoch, host.settings().self());
+            promises.promise(epoch, host.settings().self());
             log.append(
                     Entry.of(
                             host.partition(),
@@ -187,7 +179,7 @@ final class Recovery {
         }
         log.onSynced(whole);
         if (!log.awaitsSync()) {
-            log.enterHistoryOf(fork);
+            promises.enterHistoryOf(fork);
             host.record(new EngineEvent.Recovered(host.partition(), fork));
             answer(new CommandResult.Done());
             replica.become(new Follower(replica));

@@ -22,7 +22,7 @@ final class RemovalTimer {
 
     /// Starts or stops, after a layout may have changed the placement.
     void review() {
-        if (log.isPlacedOn(context.self())) {
+        if (log.replicas().isPlacedOn(context.self())) {
             requestAt = Long.MAX_VALUE;
         } else if (requestAt == Long.MAX_VALUE) {
             requestAt = context.now() + context.timings().detectorNanos();
@@ -38,8 +38,8 @@ final class RemovalTimer {
             requestAt = nowNanos + context.timings().detectorNanos();
             if (!hasChildHere()) {
                 // One of them coordinates once the partition has moved.
-                for (NodeId node : log.placement().nodes()) {
-                    context.send(node, Lane.CONTROL, new RemovalRequest(log.header()));
+                for (NodeId node : log.replicas().placement().nodes()) {
+                    context.send(node, Lane.CONTROL, new RemovalRequest(log.promises().header()));
                 }
             }
         }
@@ -49,6 +49,6 @@ final class RemovalTimer {
     /// The replica of a child needs this one until it is removed itself (E8).
     private boolean hasChildHere() {
         return context.lineage().childrenOf(context.partition()).stream()
-                .anyMatch(child -> context.replicaOf(child) != null);
+                .anyMatch(context::hasReplica);
     }
 }

@@ -1,6 +1,5 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.context.ByteBudget;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
 import io.ridgeline.engine.request.ExecuteTransaction;
@@ -8,7 +7,6 @@ import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
-import org.jspecify.annotations.Nullable;
 
 /// The services of the shard that only a replica and its roles use, not their parts.
 public interface ReplicaHost extends ReplicaContext {
@@ -17,20 +15,14 @@ public interface ReplicaHost extends ReplicaContext {
     /// on this node, an empty replica takes its place.
     void remove();
 
-    /// {@return the replica of another partition in this shard; null if there is none}
-    @Nullable PartitionReplica replicaOf(PartitionId partition);
+    /// {@return whether another partition has a replica in this shard}
+    boolean hasReplica(PartitionId partition);
 
     /// {@return whether a child is known to own its slots}
     boolean hasBegun(PartitionId child);
 
-    /// {@return the throttle for all replicas of the shard that copy a log}
-    CopyThrottle copyThrottle();
-
-    /// {@return the budget for recent entries of all coordinators of the shard}
-    ByteBudget recentBytes();
-
-    /// {@return the budget for the write buffers of all followers of the shard}
-    ByteBudget bufferedBytes();
+    /// {@return the limits that all replicas of the shard share}
+    SharedBudgets budgets();
 
     /// Has the replica's digest sent with the next heartbeats, until each peer has acknowledged it.
     void digestChanged();

@@ -1,9 +1,9 @@
 package io.ridgeline.engine.replica;
 
-import io.ridgeline.engine.command.AdminCommand;
-import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.coordinator.Progress;
+import io.ridgeline.engine.log.Promises;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.log.ReplicaSet;
 import io.ridgeline.engine.message.FromCoordinator;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.Phase;
@@ -29,15 +29,21 @@ import org.jspecify.annotations.Nullable;
 /// Messages arrive here after the replica has checked history, sender and epoch. Each role
 /// overrides the handlers that concern it; messages of an earlier role are ignored. A handler that
 /// ends the role calls [PartitionReplica#become], after which the old role does nothing more.
-abstract sealed class RoleState permits Follower, Candidate, Coordinator, Stopped, Fenced {
+public abstract sealed class RoleState permits Follower, Candidate, Coordinator, Stopped, Fenced {
     final PartitionReplica replica;
     final ReplicaHost host;
     final ReplicaLog log;
+    final Promises promises;
+    final ReplicaSet replicas;
+    final RequestForwarder forwarder;
 
     RoleState(PartitionReplica replica) {
         this.replica = replica;
         this.host = replica.host;
         this.log = replica.log;
+        this.promises = log.promises();
+        this.replicas = log.replicas();
+        this.forwarder = replica.forwarder;
     }
 
     /// {@return the name of the role}
@@ -93,10 +99,10 @@ abstract sealed class RoleState permits Follower, Candidate, Coordinator, Stoppe
     void onPageServed(NodeId node, long end) {}
 
     /// The connection to a node or its process is new.
-    void onNewContact(NodeId node) {}
+    public void onNewContact(NodeId node) {}
 
     /// Nodes are alive or silent, or have changed their claims.
-    void onContactChanged() {}
+    public void onContactChanged() {}
 
     /// Damaged entries can be read again.
     void onRepaired() {
@@ -107,7 +113,7 @@ abstract sealed class RoleState permits Follower, Candidate, Coordinator, Stoppe
     void onPlaced() {}
 
     /// The own disk is slow.
-    void onSlowDisk() {}
+    public void onSlowDisk() {}
 
     /// Everything that was written before the sync is durable.
     void onSynced() {}
@@ -119,31 +125,27 @@ abstract sealed class RoleState permits Follower, Candidate, Coordinator, Stoppe
     void onTimer(long nowNanos) {}
 
     /// Sends the messages that were gathered.
-    void endTurn() {}
+    public void endTurn() {}
 
     /// Something else is sent to a node that may not know the watermark.
     void piggybackWatermark(NodeId node) {}
 
     /// The node is shutting down.
-    void onShutdown() {}
+    public void onShutdown() {}
 
     // ---- requests ----
 
-    void onExecute(ExecuteTransaction request) {
-        replica.forward(request);
+    public void onExecute(ExecuteTransaction request) {
+        forwarder.forward(request);
     }
 
     void onReadIndex(ReadIndexRequest request) {
-        replica.forward(request);
-    }
-
-    void onCommand(AdminCommand command) {
-        command.reply().accept(new CommandResult.NotCoordinator(replica.coordinator()));
+        forwarder.forward(request);
     }
 
     /// Keeps a write that was held during a transfer for the next coordinator.
     void hold(ExecuteTransaction request) {
-        replica.refuse(request);
+        forwarder.refuse(request);
     }
 
     // ---- the end ----
@@ -187,12 +189,12 @@ abstract sealed class RoleState permits Follower, Candidate, Coordinator, Stoppe
     }
 
     /// {@return the reason why the partition has stopped; empty if it has not}
-    String stopReason() {
+    public String stopReason() {
         return "";
     }
 
     /// {@return the locked keys, if this replica coordinates}
-    Collection<KeyLock> locks() {
+    public Collection<KeyLock> locks() {
         return List.of();
     }
 }

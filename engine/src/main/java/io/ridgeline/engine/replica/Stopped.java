@@ -22,12 +22,12 @@ final class Stopped extends RoleState {
     }
 
     @Override
-    String stopReason() {
+    public String stopReason() {
         return reason;
     }
 
     @Override
-    void onExecute(ExecuteTransaction request) {
+    public void onExecute(ExecuteTransaction request) {
         request.answer(new AppendResult.Stopped(host.partition(), reason));
     }
 

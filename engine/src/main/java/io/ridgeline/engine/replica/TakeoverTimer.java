@@ -4,6 +4,7 @@ import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.log.ReplicaSet;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.message.Takeover.PollHandover;
 import io.ridgeline.engine.message.Takeover.PollRequest;
@@ -27,6 +28,7 @@ final class TakeoverTimer {
     private static final int BACKOFF_DOUBLINGS_MAX = 5;
 
     private final ReplicaLog log;
+    private final ReplicaSet replicas;
     private final ReplicaContext context;
     private final FailureDetector detector;
     private final Leadership leadership;
@@ -59,6 +61,7 @@ final class TakeoverTimer {
             int failedAttempts,
             IntConsumer takeOver) {
         this.log = log;
+        this.replicas = log.replicas();
         this.context = context;
         this.detector = detector;
         this.leadership = leadership;
@@ -78,8 +81,8 @@ final class TakeoverTimer {
     }
 
     private boolean mayTakeOver() {
-        boolean candidate = log.isVoter() || log.mayBegin();
-        return candidate && !context.isShuttingDown() && (log.isIntact() || log.isSole());
+        boolean candidate = replicas.isVoter() || replicas.mayBegin();
+        return candidate && !context.isShuttingDown() && (log.isIntact() || replicas.isSole());
     }
 
     private void schedule() {
@@ -115,7 +118,7 @@ final class TakeoverTimer {
     private int rank() {
         Incarnation self = context.settings().self();
         int rank = 0;
-        for (NodeId member : log.members()) {
+        for (NodeId member : replicas.nodes()) {
             Incarnation incarnation = detector.incarnationOf(member);
             if (incarnation != null
                     && !member.equals(self.node())
@@ -158,11 +161,11 @@ final class TakeoverTimer {
     private void startPoll() {
         answers.clear();
         nonce = context.random().nextLong();
-        context.record(new EngineEvent.PollStarted(context.partition(), log.promised()));
+        context.record(new EngineEvent.PollStarted(context.partition(), log.promises().epoch()));
         await(State.POLLING, context.timings().stepNanos());
-        for (NodeId member : log.members()) {
+        for (NodeId member : replicas.nodes()) {
             if (!member.equals(context.self())) {
-                context.send(member, Lane.CONTROL, new PollRequest(log.header(), nonce));
+                context.send(member, Lane.CONTROL, new PollRequest(log.promises().header(), nonce));
             }
         }
         onAnswer(context.settings().self(), leadership.pollAnswer(nonce, false));
@@ -180,7 +183,7 @@ final class TakeoverTimer {
         answers.put(sender.node(), answer);
         if (log.memberships().isEmpty()) {
             decideFirst();
-        } else if (log.canCoordinateWith(this::consent)) {
+        } else if (replicas.canCoordinateWith(this::consent)) {
             decide();
         }
     }
@@ -190,7 +193,7 @@ final class TakeoverTimer {
         boolean consents =
                 answer != null
                         && answer.gone()
-                        && (answer.header().storageId().equals(storageId) || log.isSole());
+                        && (answer.header().storageId().equals(storageId) || replicas.isSole());
         return consents ? 0 : -1;
     }
 
@@ -199,14 +202,14 @@ final class TakeoverTimer {
     private void decideFirst() {
         for (Map.Entry<NodeId, PollAnswer> each : answers.entrySet()) {
             PollAnswer answer = each.getValue();
-            if (answer.last().index() > 0 && !log.isSole()) {
+            if (answer.last().index() > 0 && !replicas.isSole()) {
                 if (answer.voter() && answer.gone()) {
                     passTurn(each.getKey());
                 }
                 return;
             }
         }
-        int needed = log.placement().nodes().size();
+        int needed = replicas.placement().nodes().size();
         long consents = answers.values().stream().filter(PollAnswer::gone).count();
         if (consents >= needed) {
             startTakeover();
@@ -254,7 +257,7 @@ final class TakeoverTimer {
         hasPassedTurn = true;
         failedAttempts++;
         context.record(new EngineEvent.PollHandover(context.partition(), other));
-        context.send(other, Lane.CONTROL, new PollHandover(log.header()));
+        context.send(other, Lane.CONTROL, new PollHandover(log.promises().header()));
         await(State.WAITING, 2 * context.timings().stepNanos());
     }
 

@@ -36,8 +36,11 @@ final class WaitingReads {
     /// Answers a read once the events that the caller has seen are confirmed here.
     void addSession(ReadIndexRequest request, Session session) {
         if (session.sequence()
-                > Fork.lastSharedSequence(log.forks(), session.history(), log.history())) {
-            request.answer(new ReadIndexResult.OtherHistory(context.partition(), log.history()));
+                > Fork.lastSharedSequence(
+                        log.memberships().forks(), session.history(), log.promises().history())) {
+            request.answer(
+                    new ReadIndexResult.OtherHistory(
+                            context.partition(), log.promises().history()));
         } else {
             add(new WaitingRead(request, session.sequence(), 0));
         }

@@ -1,5 +1,6 @@
 package io.ridgeline.engine.shard;
 
+import io.ridgeline.engine.admin.Commands;
 import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.context.ByteBudget;
@@ -14,44 +15,33 @@ import io.ridgeline.engine.message.Message;
 import io.ridgeline.engine.message.NodeMessage;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.PartitionMessage;
-import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.peer.PeerListener;
 import io.ridgeline.engine.peer.PeerSet;
-import io.ridgeline.engine.replica.ChildRouter;
 import io.ridgeline.engine.replica.CopyThrottle;
 import io.ridgeline.engine.replica.PartitionReplica;
-import io.ridgeline.engine.replica.ReplicaHost;
-import io.ridgeline.engine.replica.Resharding;
+import io.ridgeline.engine.replica.SharedBudgets;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.KeyLock;
 import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.reshard.ChildRouter;
+import io.ridgeline.engine.reshard.Resharding;
+import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.engine.state.PartitionStatus;
-import io.ridgeline.engine.state.PartitionView;
-import io.ridgeline.engine.state.Placement;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.storage.Condition;
 import io.ridgeline.spi.storage.LogBucket;
-import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
-import io.ridgeline.spi.transport.Lane;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -74,65 +64,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An error in one partition stops that partition; a storage failure stops all of them.
 public final class Shard {
-    private static final long PAGES_PER_TURN_MAX = 64;
 
     private final ShardSettings settings;
-    private final CopyThrottle copyThrottle;
     private final LogBucket bucket;
     private final Ports ports;
-    private final RandomGenerator random;
-    private final Map<PartitionId, HostedReplica> replicas = new TreeMap<>();
 
-    /// The same as [#replicas], for the lookup that each append and each message needs.
-    private final Map<PartitionId, HostedReplica> byPartition = new HashMap<>();
-
-    /// The values of [#replicas], for the heartbeats.
-    private final List<PartitionReplica> opened = new ArrayList<>();
-
-    /// The nodes that should hold each partition of the bucket.
-    private SortedMap<PartitionId, List<NodeId>> placements;
-
-    /// The version of [#placements]; 0 for those of the founding.
-    private long layoutVersion;
-
+    private final SharedBudgets budgets;
+    private final Agenda agenda = new Agenda();
+    private final ReplicaTable replicas;
+    private final ReplicaLifecycle lifecycle;
     private final PeerSet peers;
     private final Forwarding forwarding;
     private final Resharding resharding;
     private final ChildRouter childRouter;
-    private final ByteBudget recentBytes;
-    private final ByteBudget bufferedBytes;
-    private final TimerQueue timers = new TimerQueue();
-    private final Queue<PageRequest> pageRequests = new ArrayDeque<>();
 
-    /// Replicas that want to be called at the end of this turn.
-    private List<HostedReplica> touched = new ArrayList<>();
-
-    /// Replicas that want to be called after the next sync.
-    private List<HostedReplica> awaitingSync = new ArrayList<>();
-
-    /// Whether logs wait to be deleted or created, at the end of the turn or until the disk has
-    /// space.
-    private boolean hasPendingLogs;
-
-    /// The disk space for the outcomes of prepared transactions.
-    private long reservedDiskBytes;
-
-    private long now;
     private long syncStartedAt = -1;
     private boolean hasJustSynced;
 
     /// Whether the last sync led to writes that need another one.
     private boolean needsSync;
-
-    private boolean isStarted;
-    private boolean stopping;
-    private boolean failed;
-
-    /// The start time of the newest incarnation of this node that a peer has reported.
-    private long newestIncarnation;
-
-    private record PageRequest(
-            HostedReplica replica, Incarnation sender, PartitionSyncRequest request) {}
 
     /// Opens the replicas that have data here.
     ///
@@ -140,84 +90,49 @@ public final class Shard {
     /// @param random used only by this shard, for jitter and nonces
     public Shard(ShardSettings settings, LogBucket bucket, Ports ports, RandomGenerator random) {
         this.settings = settings;
-        this.copyThrottle = new CopyThrottle(settings.limits().copyBytesPerSecondMax());
         this.bucket = bucket;
         this.ports = ports;
-        this.random = random;
-        this.recentBytes = new ByteBudget(settings.limits().memory().recent());
-        this.bufferedBytes = new ByteBudget(settings.limits().memory().buffered());
-        this.placements = settings.replicas();
-
-        this.peers = new PeerSet(settings, ports, opened, new ContactListener(), () -> now);
+        Limits limits = settings.limits();
+        this.budgets =
+                new SharedBudgets(
+                        new CopyThrottle(limits.copyBytesPerSecondMax()),
+                        new ByteBudget(limits.memory().recent()),
+                        new ByteBudget(limits.memory().buffered()));
+        this.replicas = new ReplicaTable(settings.replicas());
+        this.peers =
+                new PeerSet(settings, ports, replicas.opened(), new ContactListener(), agenda::now);
         this.forwarding =
                 new Forwarding(
                         settings,
                         ports,
                         peers,
-                        partition -> placements.get(partition),
+                        replicas.placements()::get,
                         random.nextLong() >>> 2,
-                        () -> now,
+                        agenda::now,
                         new LocalExecutor());
-        Resharding.Host reshardingHost = new ReshardingHost();
-        this.resharding = new Resharding(reshardingHost, ports);
-        this.childRouter = new ChildRouter(resharding, reshardingHost, settings, () -> now);
-        List.copyOf(bucket.partitions()).forEach(this::open);
-    }
-
-    private HostedReplica open(PartitionId partition) {
-        @Nullable List<NodeId> nodes = placements.get(partition);
-        // If nothing says which nodes have the partition, another one may have its log.
-        Placement placement =
-                new Placement(
-                        nodes == null ? List.of(settings.self().node()) : nodes, nodes != null);
-        HostedReplica hosted = new HostedReplica(partition, placement, bucket.open(partition));
-        replicas.put(partition, hosted);
-        byPartition.put(partition, hosted);
-        opened.add(hosted.replica);
-        resharding.link();
-        if (nodes != null && layoutVersion > 0) {
-            hosted.call(replica -> replica.onPlaced(nodes));
-        }
-        return hosted;
-    }
-
-    /// Deletes the logs of obsolete replicas, and creates those that should be here.
-    private void updateLogs() {
-        hasPendingLogs = false;
-        if (failed || newestIncarnation > 0) {
-            return;
-        }
-        try {
-            for (HostedReplica hosted : List.copyOf(replicas.values())) {
-                if (hosted.isObsolete) {
-                    remove(hosted);
-                }
-            }
-            placements.forEach((partition, nodes) -> {
-                if (nodes.contains(settings.self().node()) && !replicas.containsKey(partition)) {
-                    open(partition).call(PartitionReplica::start);
-                }
-            });
-        } catch (StorageException e) {
-            if (e.kind() == StorageException.Kind.FULL) {
-                hasPendingLogs = true;
-            } else {
-                onStorageFailed(e, now);
-            }
-        }
+        this.resharding = new Resharding(replicas, ports, peers);
+        this.childRouter =
+                new ChildRouter(
+                        resharding, replicas, this::executeInPartition, settings, agenda::now);
+        this.lifecycle =
+                new ReplicaLifecycle(
+                        new HostedReplica.Services(
+                                settings,
+                                ports,
+                                random,
+                                budgets,
+                                agenda,
+                                replicas,
+                                peers,
+                                forwarding,
+                                resharding),
+                        bucket);
     }
 
     /// Starts all replicas as followers. Called once, before all other methods.
     public void start(long nowNanos) {
-        now = nowNanos;
-        TreeSet<NodeId> nodes = new TreeSet<>();
-        placements.values().forEach(nodes::addAll);
-        replicas.values().forEach(hosted -> hosted.replica.members().forEach(nodes::add));
-        peers.start(nodes);
-        isStarted = true;
-        forEachReplica(PartitionReplica::start);
-        resharding.link();
-        updateLogs();
+        agenda.setNow(nowNanos);
+        lifecycle.start();
     }
 
     /// The partitions should be on other nodes from now on. Each coordinator changes the members of
@@ -233,37 +148,16 @@ public final class Shard {
             SortedMap<PartitionId, List<NodeId>> nodes,
             Lineage lineage,
             long nowNanos) {
-        now = nowNanos;
-        if (version <= layoutVersion || failed) {
-            return;
-        }
-        placements = new TreeMap<>(nodes);
-        layoutVersion = version;
-        resharding.onLayout(lineage);
-        placements.forEach((partition, placed) -> {
-            @Nullable HostedReplica hosted = byPartition.get(partition);
-            if (hosted != null) {
-                hosted.call(replica -> replica.onPlaced(placed));
-            }
-        });
-        if (isStarted) {
-            updateLogs();
-        }
+        agenda.setNow(nowNanos);
+        lifecycle.onLayout(version, nodes, lineage);
     }
 
     /// Adds a partition whose log this node may begin together with the other founders, as if
     /// [ShardSettings#replicas] contained it. Ignored once there is a layout. Called after
     /// [#start].
     public void found(PartitionId partition, List<NodeId> founders, long nowNanos) {
-        now = nowNanos;
-        if (layoutVersion > 0 || failed || placements.containsKey(partition)) {
-            return;
-        }
-        List<NodeId> nodes = founders.stream().sorted().toList();
-
-        placements = new TreeMap<>(placements);
-        placements.put(partition, nodes);
-        updateLogs();
+        agenda.setNow(nowNanos);
+        lifecycle.found(partition, founders);
     }
 
     // ---- other nodes ----
@@ -272,7 +166,7 @@ public final class Shard {
     ///
     /// @param frame must not change afterwards
     public void onMessage(NodeId from, ByteBuffer frame, long nowNanos) {
-        now = nowNanos;
+        agenda.setNow(nowNanos);
         try {
             FrameReader messages = new FrameReader(frame);
             FrameHeader header = messages.header();
@@ -300,7 +194,7 @@ public final class Shard {
                     resharding.onPollAnswer(sender.node(), answer);
                 }
                 PartitionId partition = between.header().partition();
-                HostedReplica hosted = byPartition.get(partition);
+                HostedReplica hosted = replicas.get(partition);
                 if (hosted == null) {
                     recordRefused(sender.node(), "message", "no partition " + partition);
                 } else {
@@ -312,7 +206,7 @@ public final class Shard {
             case NodeMessage.ExecuteAnswer answer -> forwarding.onAnswer(sender, answer);
             case NodeMessage.ReadIndexForward forward -> forwarding.onForward(sender, forward);
             case NodeMessage.ReadIndexAnswer answer -> forwarding.onAnswer(sender, answer);
-            case NodeMessage.OutdatedIncarnation(long newest) -> onOutdated(newest);
+            case NodeMessage.OutdatedIncarnation(long newest) -> lifecycle.onOutdated(newest);
         }
     }
 
@@ -320,82 +214,42 @@ public final class Shard {
         ports.record(new EngineEvent.MessageRefused(null, from, message, reason));
     }
 
-    /// A newer incarnation of this node exists, so that this one must stop (H8).
-    private void onOutdated(long newest) {
-        long self = settings.self().startedAt();
-        if (newest > self && newest > newestIncarnation) {
-            newestIncarnation = newest;
-            ports.record(new EngineEvent.Outdated(self, newest));
-            haltAll("a newer incarnation of this node exists", Cause.PARTITION_STOPPED);
-        }
-    }
-
     /// There is a connection to a peer.
     public void onConnected(NodeId peer, long nowNanos) {
-        now = nowNanos;
+        agenda.setNow(nowNanos);
         peers.onConnected(peer);
-        forEachReplica(replica -> replica.onConnected(peer));
+        replicas.callAll(replica -> replica.role().onNewContact(peer));
     }
 
     /// There is no connection to a peer any more.
     public void onDisconnected(NodeId peer, long nowNanos) {
-        now = nowNanos;
+        agenda.setNow(nowNanos);
         peers.onDisconnected(peer);
     }
 
     private final class LocalExecutor implements RequestExecutor {
         @Override
         public void execute(ExecuteTransaction request) {
-            onExecute(request, now);
+            onExecute(request, agenda.now());
         }
 
         @Override
         public void execute(ReadIndexRequest request) {
-            onReadIndex(request, now);
+            onReadIndex(request, agenda.now());
         }
-    }
-
-    private final class ReshardingHost implements Resharding.Host {
-        @Override
-        public @Nullable PartitionReplica replicaOf(PartitionId partition) {
-            return find(partition);
-        }
-
-        @Override
-        public List<NodeId> nodesOf(PartitionId partition) {
-            return placements.getOrDefault(partition, List.of());
-        }
-
-        @Override
-        public void call(PartitionId partition, Consumer<PartitionReplica> input) {
-            HostedReplica hosted = byPartition.get(partition);
-            if (hosted != null) {
-                hosted.call(input);
-            }
-        }
-
-        @Override
-        public void execute(ExecuteTransaction request) {
-            executeInPartition(request);
-        }
-    }
-
-    private @Nullable PartitionReplica find(PartitionId partition) {
-        HostedReplica hosted = byPartition.get(partition);
-        return hosted == null ? null : hosted.replica;
     }
 
     private final class ContactListener implements PeerListener {
         @Override
         public void onNewIncarnation(NodeId node) {
-            forEachReplica(replica -> replica.onNewIncarnation(node));
+            replicas.callAll(replica -> replica.onNewIncarnation(node));
             onContactChanged();
         }
 
         @Override
         public void onDigest(Incarnation sender, DigestEntry entry, boolean knowsUs) {
             resharding.onDigest(entry);
-            HostedReplica hosted = byPartition.get(entry.partition());
+            HostedReplica hosted = replicas.get(entry.partition());
             if (hosted == null) {
                 forwarding.onDigest(sender.node(), entry);
             } else {
@@ -405,7 +259,7 @@ public final class Shard {
 
         @Override
         public void onContactChanged() {
-            forEachReplica(PartitionReplica::onContactChanged);
+            replicas.callAll(replica -> replica.role().onContactChanged());
         }
 
         @Override
@@ -423,7 +277,7 @@ public final class Shard {
 
     /// Appends events, or forwards the request to the coordinator.
     public void onExecute(ExecuteTransaction request, long nowNanos) {
-        now = nowNanos;
+        agenda.setNow(nowNanos);
         if (resharding.lineage().contains(request.partition())) {
             childRouter.execute(request);
         } else {
@@ -432,22 +286,22 @@ public final class Shard {
     }
 
     private void executeInPartition(ExecuteTransaction request) {
-        HostedReplica hosted = byPartition.get(request.partition());
+        HostedReplica hosted = replicas.get(request.partition());
         if (hosted == null) {
             forwarding.forwardToReplica(request);
             return;
         }
         try {
-            hosted.replica.onExecute(request);
+            hosted.replica.role().onExecute(request);
         } catch (RuntimeException e) {
-            onFailure(hosted, e);
+            hosted.onFailure(e);
         }
     }
 
     /// Announces a request that [#onExecute] will get soon, so that a remote storage can answer its
     /// lookups together with those of others.
     public void prefetch(ExecuteTransaction request) {
-        HostedReplica hosted = byPartition.get(request.partition());
+        HostedReplica hosted = replicas.get(request.partition());
         if (hosted != null) {
             hosted.replica.prefetch(request);
         }
@@ -455,12 +309,12 @@ public final class Shard {
 
     /// Answers up to which position a read may be served.
     public void onReadIndex(ReadIndexRequest request, long nowNanos) {
-        now = nowNanos;
+        agenda.setNow(nowNanos);
         PartitionId partition = request.partition();
-        HostedReplica hosted = byPartition.get(partition);
+        HostedReplica hosted = replicas.get(partition);
         if (hosted != null) {
             hosted.call(replica -> replica.onReadIndex(request));
-        } else if (placements.containsKey(partition)) {
+        } else if (replicas.placements().containsKey(partition)) {
             request.answer(
                     new ReadIndexResult.NotCoordinator(
                             partition, forwarding.coordinator(partition), 0));
@@ -471,13 +325,13 @@ public final class Shard {
 
     /// Executes an operator's command.
     public void onCommand(AdminCommand command, long nowNanos) {
-        now = nowNanos;
-        HostedReplica hosted = byPartition.get(command.partition());
+        agenda.setNow(nowNanos);
+        HostedReplica hosted = replicas.get(command.partition());
         if (hosted == null) {
             NodeId coordinator = forwarding.coordinator(command.partition());
             command.reply().accept(new CommandResult.NotCoordinator(coordinator));
         } else {
-            hosted.call(replica -> replica.onCommand(command));
+            hosted.call(replica -> Commands.execute(command, replica));
         }
     }
 
@@ -486,18 +340,15 @@ public final class Shard {
     /// @return whether other replicas are asked for them
     public boolean onDamageReported(
             PartitionId partition, List<Condition.IndexRange> ranges, long nowNanos) {
-        now = nowNanos;
+        agenda.setNow(nowNanos);
         boolean[] isRepairing = new boolean[1];
-        HostedReplica hosted = byPartition.get(partition);
-        if (hosted != null) {
-            hosted.call(replica -> isRepairing[0] = replica.onDamageReported(ranges));
-        }
+        replicas.call(partition, replica -> isRepairing[0] = replica.onDamageReported(ranges));
         return isRepairing[0];
     }
 
     /// Repairs the damage that the storage has noticed while other threads were reading.
     public void repairKnownDamage(long nowNanos) {
-        if (failed) {
+        if (lifecycle.hasStorageFailed()) {
             return;
         }
         for (PartitionId partition : bucket.partitions()) {
@@ -511,99 +362,57 @@ public final class Shard {
 
     /// The time of [#nextTimerNanos] has come.
     public void onTimer(long nowNanos) {
-        now = nowNanos;
+        agenda.setNow(nowNanos);
         needsSync = false;
         peers.onTimer();
         forwarding.onTimer();
-        for (HostedReplica due = timers.take(now); due != null; due = timers.take(now)) {
-            due.onTimer();
-        }
+        agenda.runTimers();
     }
 
     /// {@return the time at which [#onTimer] is due; the largest number if it is not}
     public long nextTimerNanos() {
-        if (!pageRequests.isEmpty() || needsSync) {
-            return now;
+        if (agenda.hasPages() || needsSync) {
+            return agenda.now();
         }
         return Math.min(
-                Math.min(peers.nextHeartbeatNanos(), timers.next()),
+                Math.min(peers.nextHeartbeatNanos(), agenda.nextTimerNanos()),
                 Math.min(forwarding.earliestDeadline(), childRouter.dueNanos()));
     }
 
     /// Sends the messages that were gathered.
     public void endTurn(long nowNanos) {
-        now = nowNanos;
-        if (hasPendingLogs) {
-            updateLogs();
-        }
+        agenda.setNow(nowNanos);
+        lifecycle.endTurn();
         resharding.endTurn();
         childRouter.endTurn();
-        servePages();
-        List<HostedReplica> turn = touched;
-        touched = new ArrayList<>();
-        for (int i = 0; i < turn.size(); i++) {
-            turn.get(i).endTurn();
-        }
+        agenda.servePages(settings.limits().bulkBytesPerTurnMax());
+        agenda.endTurn();
         peers.flush();
-        needsSync = hasJustSynced && !failed && bucket.isDirty();
+        needsSync = hasJustSynced && !lifecycle.hasStorageFailed() && bucket.isDirty();
         hasJustSynced = false;
-        if (syncStartedAt < 0 && !awaitingSync.isEmpty()) {
-            syncStartedAt = now;
-        }
-    }
-
-    /// Removes a replica with its log.
-    private void remove(HostedReplica hosted) {
-        bucket.remove(hosted.partition);
-        hosted.isRemoved = true;
-        replicas.remove(hosted.partition);
-        byPartition.remove(hosted.partition);
-        opened.remove(hosted.replica);
-        resharding.link();
-        pageRequests.removeIf(page -> page.replica() == hosted);
-
-        ports.record(new EngineEvent.ReplicaRemoved(hosted.partition));
-    }
-
-    private void servePages() {
-        long bytes = 0;
-        long served = 0;
-        while (!pageRequests.isEmpty()
-                && bytes < settings.limits().bulkBytesPerTurnMax()
-                && served < PAGES_PER_TURN_MAX) {
-            PageRequest page = pageRequests.remove();
-            served++;
-            try {
-                bytes += page.replica().replica.servePage(page.sender(), page.request());
-            } catch (RuntimeException e) {
-                onFailure(page.replica(), e);
-            }
+        if (syncStartedAt < 0 && agenda.awaitsSync()) {
+            syncStartedAt = nowNanos;
         }
     }
 
     /// The bucket's sync has succeeded: everything that was written before it is durable.
     public void onSynced(long nowNanos) {
-        now = nowNanos;
-        long duration = syncStartedAt < 0 ? 0 : now - syncStartedAt;
+        agenda.setNow(nowNanos);
+        long duration = syncStartedAt < 0 ? 0 : nowNanos - syncStartedAt;
         boolean slow = duration > settings.timings().syncLateNanos();
         peers.setDiskStalled(slow ? duration : 0);
         syncStartedAt = -1;
         hasJustSynced = true;
-        boolean whole = !bucket.isDirty();
-        List<HostedReplica> synced = awaitingSync;
-        awaitingSync = new ArrayList<>();
-        for (int i = 0; i < synced.size(); i++) {
-            synced.get(i).onSynced(whole);
-        }
+        agenda.onSynced(!bucket.isDirty());
         if (slow) {
-            forEachReplica(PartitionReplica::onSlowDisk);
+            replicas.callAll(replica -> replica.role().onSlowDisk());
         }
     }
 
     /// The owner noticed that the shard was not running for a while, so that the silence of others
     /// during that time shows nothing.
     public void onPaused(long pausedNanos, long nowNanos) {
-        now = nowNanos;
+        agenda.setNow(nowNanos);
         peers.onPaused(pausedNanos);
     }
 
@@ -612,62 +421,35 @@ public final class Shard {
     /// The node is shutting down: refuses new writes and hands partitions over. The owner continues
     /// with turns until [#isDrained], or until the grace period is over.
     public void stop(long nowNanos) {
-        now = nowNanos;
-        stopping = true;
-        forEachReplica(PartitionReplica::onShutdown);
+        agenda.setNow(nowNanos);
+        lifecycle.stop();
     }
 
     /// {@return whether nothing is left to be answered or handed over}
     public boolean isDrained() {
         return forwarding.isEmpty()
                 && childRouter.isEmpty()
-                && replicas.values().stream().allMatch(hosted -> hosted.replica.isDrained());
+                && replicas.opened().stream().allMatch(PartitionReplica::isDrained);
     }
 
     /// The bucket's sync, or another call, has failed. The bucket accepts nothing more, and all
     /// partitions stop.
     public void onStorageFailed(StorageException failure, long nowNanos) {
-        now = nowNanos;
-        if (failed) {
-            return;
-        }
-        failed = true;
-        peers.setDiskStalled(-1);
-        String reason = String.valueOf(failure.getMessage());
-        ports.record(new EngineEvent.StorageFailed(reason));
-        haltAll("storage failed: " + reason, Cause.STORAGE_FAILED);
+        agenda.setNow(nowNanos);
+        lifecycle.onStorageFailed(failure);
     }
 
     /// Stops all partitions until the process is restarted.
     public void halt(String reason, long nowNanos) {
-        now = nowNanos;
-        haltAll(reason, Cause.PARTITION_STOPPED);
-    }
-
-    private void haltAll(String reason, Cause cause) {
-        replicas.values().forEach(hosted -> hosted.replica.halt(reason, cause));
-    }
-
-    private void forEachReplica(Consumer<PartitionReplica> input) {
-        replicas.values().forEach(hosted -> hosted.call(input));
-    }
-
-    /// Contains an error: it stops only the partition if the others are not affected.
-    private void onFailure(HostedReplica hosted, RuntimeException failure) {
-        if (failure instanceof StorageException storage
-                && storage.kind() != StorageException.Kind.DAMAGED) {
-            onStorageFailed(storage, now);
-            return;
-        }
-        ports.record(new EngineEvent.Violation(hosted.partition, failure));
-        hosted.replica.halt(String.valueOf(failure.getMessage()), Cause.PARTITION_STOPPED);
+        agenda.setNow(nowNanos);
+        lifecycle.haltAll(reason, Cause.PARTITION_STOPPED);
     }
 
     // ---- state ----
 
     /// {@return whether the log of a partition names the replica on this node}
     public boolean isMember(PartitionId partition) {
-        HostedReplica hosted = byPartition.get(partition);
+        HostedReplica hosted = replicas.get(partition);
         return hosted != null && hosted.replica.isMember();
     }
 
@@ -679,225 +461,22 @@ public final class Shard {
 
     /// {@return the number of bytes that the shard uses of its [MemoryShares]}
     public long bytesInUse() {
-        return recentBytes.usedBytes() + bufferedBytes.usedBytes() + forwarding.bytesInUse();
+        return budgets.recentBytes().usedBytes()
+                + budgets.bufferedBytes().usedBytes()
+                + forwarding.bytesInUse();
     }
 
     /// {@return the locked keys of the partitions that are coordinated here}
     public List<KeyLock> locks() {
-        return opened.stream().flatMap(replica -> replica.locks().stream()).toList();
+        return replicas.opened().stream()
+                .flatMap(replica -> replica.role().locks().stream())
+                .toList();
     }
 
     /// {@return the status of every partition that has a replica here}
     public SortedMap<PartitionId, PartitionStatus> status() {
         SortedMap<PartitionId, PartitionStatus> all = new TreeMap<>();
-        replicas.forEach((partition, hosted) -> all.put(partition, hosted.replica.status()));
+        replicas.all().forEach(hosted -> all.put(hosted.partition(), hosted.reporter.status()));
         return all;
-    }
-
-    /// A replica and its place in the shard's turn.
-    final class HostedReplica implements ReplicaHost {
-        private final PartitionId partition;
-        private final PartitionReplica replica;
-        private boolean isTouched;
-        private boolean isPublishDue;
-        private boolean isObsolete;
-        private boolean isRemoved;
-        private @Nullable PartitionView lastPublished;
-        private long timerAt = Long.MAX_VALUE;
-
-        HostedReplica(PartitionId partition, Placement placement, PartitionLog storage) {
-            this.partition = partition;
-            this.replica = new PartitionReplica(this, peers, placement, storage);
-        }
-
-        private void call(Consumer<PartitionReplica> input) {
-            if (isRemoved) {
-                return;
-            }
-            try {
-                input.accept(replica);
-            } catch (RuntimeException e) {
-                onFailure(this, e);
-            }
-        }
-
-        private void onTimer() {
-            timerAt = Long.MAX_VALUE;
-            call(each -> each.onTimer(now));
-        }
-
-        private void onSynced(boolean whole) {
-            call(each -> each.onSynced(whole));
-        }
-
-        private void endTurn() {
-            isTouched = false;
-            if (isRemoved) {
-                return;
-            }
-            call(PartitionReplica::endTurn);
-            if (isPublishDue) {
-                isPublishDue = false;
-                PartitionView state = replica.published();
-                // Usually the watermark has moved, which saves the comparison of all other fields.
-                if (lastPublished == null
-                        || state.watermark().index() != lastPublished.watermark().index()
-                        || !state.equals(lastPublished)) {
-                    lastPublished = state;
-                    ports.published(partition, state);
-                }
-            }
-        }
-
-        /// {@return the time at which the replica's timer is due}
-        long timerAt() {
-            return timerAt;
-        }
-
-        @Override
-        public void wakeBy(long atNanos) {
-            if (atNanos < timerAt) {
-                timerAt = atNanos;
-                timers.add(this, atNanos);
-            }
-        }
-
-        @Override
-        public void touch() {
-            if (!isTouched) {
-                isTouched = true;
-                touched.add(this);
-            }
-        }
-
-        @Override
-        public void remove() {
-            replica.halt("being deleted", Cause.PARTITION_STOPPED);
-            isObsolete = true;
-            hasPendingLogs = true;
-        }
-
-        @Override
-        public Lineage lineage() {
-            return resharding.lineage();
-        }
-
-        @Override
-        public @Nullable PartitionReplica replicaOf(PartitionId other) {
-            return find(other);
-        }
-
-        @Override
-        public boolean hasBegun(PartitionId child) {
-            return resharding.hasBegun(child);
-        }
-
-        @Override
-        public CopyThrottle copyThrottle() {
-            return copyThrottle;
-        }
-
-        @Override
-        public void awaitSync() {
-            awaitingSync.add(this);
-        }
-
-        @Override
-        public void publish() {
-            isPublishDue = true;
-            resharding.onChanged(partition);
-            touch();
-        }
-
-        @Override
-        public void digestChanged() {
-            peers.sendDigest(replica);
-        }
-
-        @Override
-        public void logMoved() {
-            peers.onLogMoved(replica);
-        }
-
-        @Override
-        public void piggybackWatermark(NodeId to) {
-            peers.piggybackWatermark(to, replica);
-        }
-
-        @Override
-        public void queuePage(Incarnation sender, PartitionSyncRequest request) {
-            pageRequests.removeIf(page -> page.replica() == this && page.sender().equals(sender));
-            pageRequests.add(new PageRequest(this, sender, request));
-        }
-
-        @Override
-        public void send(NodeId to, Lane lane, Message message) {
-            peers.send(to, lane, message);
-        }
-
-        @Override
-        public void forward(ExecuteTransaction request, NodeId to) {
-            forwarding.forward(request, to);
-        }
-
-        @Override
-        public void forward(ReadIndexRequest request, NodeId to) {
-            forwarding.forward(request, to);
-        }
-
-        @Override
-        public void record(EngineEvent event) {
-            ports.record(event);
-        }
-
-        @Override
-        public void halt(String reason, Cause cause) {
-            replica.halt(reason, cause);
-        }
-
-        @Override
-        public PartitionId partition() {
-            return partition;
-        }
-
-        @Override
-        public ShardSettings settings() {
-            return settings;
-        }
-
-        @Override
-        public long now() {
-            return now;
-        }
-
-        @Override
-        public RandomGenerator random() {
-            return random;
-        }
-
-        @Override
-        public boolean isShuttingDown() {
-            return stopping;
-        }
-
-        @Override
-        public long clientBytesFree() {
-            return bucket.clientBytesFree() - reservedDiskBytes;
-        }
-
-        @Override
-        public void reserveDisk(long bytes) {
-            reservedDiskBytes += bytes;
-        }
-
-        @Override
-        public ByteBudget recentBytes() {
-            return recentBytes;
-        }
-
-        @Override
-        public ByteBudget bufferedBytes() {
-            return bufferedBytes;
-        }
     }
 }

@@ -1,4 +1,5 @@
-/// Drives transactions over several partition keys, by sending their steps to the shards.
+/// Two-phase commits over several partition keys: their driver, and the participant and the locks
+/// in each partition.
 @NullMarked
 package io.ridgeline.engine.transaction;
 

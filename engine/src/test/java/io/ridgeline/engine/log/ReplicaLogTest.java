@@ -46,7 +46,10 @@ class ReplicaLogTest {
 
     private Standing standing() {
         return new Standing(
-                List.copyOf(log.memberships().nodes()), log.isSole(), log.isNamed(), log.isVoter());
+                List.copyOf(log.memberships().nodes()),
+                log.replicas().isSole(),
+                log.replicas().isNamed(),
+                log.replicas().isVoter());
     }
 
     private static Entry configuration(long index, long epoch, Member... members) {
@@ -62,7 +65,7 @@ class ReplicaLogTest {
     void aLayoutEndsTheClaimOfAnEmptyLogToBeTheOnlyOne() {
         assertThat(standing()).isEqualTo(new Standing(List.of(), true, false, true));
 
-        log.place(List.of(A));
+        log.replicas().place(List.of(A));
 
         assertThat(standing()).isEqualTo(new Standing(List.of(), false, false, false));
     }
@@ -96,7 +99,7 @@ class ReplicaLogTest {
 
     @Test
     void aFormattedLogIsNotNamed() {
-        log.place(List.of(A, B));
+        log.replicas().place(List.of(A, B));
         log.append(configuration(1, 1, self, other));
 
         log.format();

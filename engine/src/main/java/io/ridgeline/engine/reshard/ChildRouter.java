@@ -1,7 +1,9 @@
-package io.ridgeline.engine.replica;
+package io.ridgeline.engine.reshard;
 
+import io.ridgeline.engine.lineage.AncestorTrim;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.replica.PartitionReplica;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.request.ExecuteTransaction;
@@ -17,6 +19,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /// Hands the writes for a partition that has ended to its children (E9).
@@ -28,6 +31,7 @@ public final class ChildRouter {
 
     private final Resharding resharding;
     private final Resharding.Host host;
+    private final Consumer<ExecuteTransaction> executor;
     private final ShardSettings settings;
     private final LongSupplier clock;
 
@@ -36,23 +40,26 @@ public final class ChildRouter {
 
     private final AncestorTrims trims;
 
+    /// @param executor passes a write to the replica of its partition, here or on another node
     /// @param clock the time of the shard's current input
     public ChildRouter(
             Resharding resharding,
             Resharding.Host host,
+            Consumer<ExecuteTransaction> executor,
             ShardSettings settings,
             LongSupplier clock) {
         this.resharding = resharding;
         this.host = host;
+        this.executor = executor;
         this.settings = settings;
         this.clock = clock;
-        this.trims = new AncestorTrims(resharding, host);
+        this.trims = new AncestorTrims(resharding, executor);
     }
 
     /// Executes a write for a parent or a child.
     public void execute(ExecuteTransaction request) {
-        if (AncestorTrims.isFor(request.partition(), request.transaction())) {
-            host.execute(request);
+        if (AncestorTrim.isFor(request.partition(), request.transaction())) {
+            executor.accept(request);
             return;
         }
         release();
@@ -70,13 +77,13 @@ public final class ChildRouter {
         TransactionStep step = request.step();
         PartitionReplica replica = host.replicaOf(owner);
         if (replica == null || !mustWait(replica)) {
-            host.execute(
+            executor.accept(
                     request.transaction().isTrim() && replica != null && replica.isCoordinating()
                             ? trims.withAncestors(routed)
                             : routed);
         } else if (step != null
                 && step.kind() == TransactionStep.Kind.ASK
-                && isOver(step.attempt(), replica.log)) {
+                && isOver(step.attempt(), replica.log())) {
             routed.answer(
                     resharding
                             .lookUp(owner, ended -> decisionOf(step.attempt(), ended))
@@ -107,8 +114,8 @@ public final class ChildRouter {
     }
 
     private boolean mustWait(PartitionReplica replica) {
-        ReplicaLog log = replica.log;
-        if (replica.isStopped() || replica.host.isShuttingDown()) {
+        ReplicaLog log = replica.log();
+        if (replica.isStopped() || replica.host().isShuttingDown()) {
             return false;
         }
         if (log.endEntry() != null) {

@@ -1,8 +1,7 @@
-package io.ridgeline.engine.coordinator;
+package io.ridgeline.engine.transaction;
 
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.ReplicaContext;
-import io.ridgeline.engine.log.LocksEntry;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ExecuteTransaction;
@@ -141,7 +140,7 @@ public final class KeyLocks {
     /// Lets a write wait if another attempt has locked its key (T4).
     ///
     /// @return whether it waits or was refused
-    boolean holdBack(ExecuteTransaction request) {
+    public boolean holdBack(ExecuteTransaction request) {
         if (byKey.isEmpty() || !isBlocked(request)) {
             return false;
         }

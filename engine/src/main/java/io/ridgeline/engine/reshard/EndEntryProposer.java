@@ -1,15 +1,17 @@
-package io.ridgeline.engine.coordinator;
+package io.ridgeline.engine.reshard;
 
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
+import io.ridgeline.engine.coordinator.ConfigurationChanges;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.EndEntry;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
+import io.ridgeline.engine.request.KeyLock;
 import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.engine.state.Origin;
 import io.ridgeline.engine.state.SkippedEvents;
@@ -17,6 +19,7 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.quorum.Quorum;
 import io.ridgeline.spi.storage.LogPosition;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -31,11 +34,11 @@ import java.util.UUID;
 ///
 /// If that takes too long, it begins again after a pause. The two parents of a merge end together,
 /// so one node must coordinate both.
-public final class EndEntryProposer {
+final class EndEntryProposer {
     private static final int PAUSE_DOUBLINGS_MAX = 4;
 
     /// The progress of a parent.
-    public enum Stage {
+    enum Stage {
         /// It cannot end now, or another node coordinates it.
         WAITING,
         /// Only locks are in the way.
@@ -47,7 +50,7 @@ public final class EndEntryProposer {
     }
 
     /// Asks the replica of a child on a node for its storage id.
-    public interface Poller {
+    interface Poller {
         /// Sends the poll, whose answer repeats the nonce.
         void poll(NodeId node, PartitionId child, long nonce);
     }
@@ -56,7 +59,7 @@ public final class EndEntryProposer {
     private final ReplicaContext context;
     private final FailureDetector detector;
     private final ConfigurationChanges changes;
-    private final KeyLocks locks;
+    private final Collection<KeyLock> locks;
     private final Map<PartitionId, Map<NodeId, PollAnswer>> answers = new TreeMap<>();
     private Stage stage = Stage.WAITING;
     private boolean isDraining;
@@ -68,12 +71,14 @@ public final class EndEntryProposer {
     private int failures;
 
     /// Serves one epoch.
-    public EndEntryProposer(
+    ///
+    /// @param locks a view of the coordinator's locks
+    EndEntryProposer(
             ReplicaLog log,
             ReplicaContext context,
             FailureDetector detector,
             ConfigurationChanges changes,
-            KeyLocks locks) {
+            Collection<KeyLock> locks) {
         this.log = log;
         this.context = context;
         this.detector = detector;
@@ -84,17 +89,17 @@ public final class EndEntryProposer {
     }
 
     /// {@return the stage as of the last [#review]}
-    public Stage stage() {
+    Stage stage() {
         return stage;
     }
 
     /// {@return whether transactions must not begin to lock keys}
-    public boolean isDraining() {
+    boolean isDraining() {
         return isDraining;
     }
 
     /// A replica of a child has answered a poll.
-    public void onPollAnswer(NodeId node, PollAnswer answer) {
+    void onPollAnswer(NodeId node, PollAnswer answer) {
         if (answer.nonce() <= context.now() && answer.last().index() == 0) {
             answers.computeIfAbsent(answer.header().partition(), _ -> new TreeMap<>())
                     .merge(
@@ -108,8 +113,7 @@ public final class EndEntryProposer {
     ///
     /// @param placements the nodes that should hold each child
     /// @param mayAppend whether the coordinator accepts writes, and knows the locks
-    public void review(
-            SortedMap<PartitionId, List<NodeId>> placements, boolean mayAppend, Poller poller) {
+    void review(SortedMap<PartitionId, List<NodeId>> placements, boolean mayAppend, Poller poller) {
         children = placements;
         if (context.now() >= pollAt) {
             poll(poller);
@@ -119,7 +123,7 @@ public final class EndEntryProposer {
                 && mayEnd()
                 && children.entrySet().stream()
                         .allMatch(child -> hasEnoughAnswers(child.getKey(), child.getValue()))) {
-            stage = locks.all().isEmpty() ? Stage.DRAINED : Stage.DRAINING;
+            stage = locks.isEmpty() ? Stage.DRAINED : Stage.DRAINING;
         } else {
             stage = Stage.WAITING;
         }
@@ -129,7 +133,7 @@ public final class EndEntryProposer {
     /// Drains or ends the partition, as far as the stages allow. Called after [#review].
     ///
     /// @param partner the stage of the other parent of a merge; [Stage#DRAINED] for a split
-    public void tryToEnd(Stage partner) {
+    void tryToEnd(Stage partner) {
         if (!isDraining) {
             drainUntil = context.now() + context.timings().readIndexNanos();
         }
@@ -161,7 +165,7 @@ public final class EndEntryProposer {
 
     private boolean mayEnd() {
         return changes.isAllowed()
-                && log.isSettled()
+                && log.replicas().isSettled()
                 && log.isIntact()
                 && log.memberships().latest().logVersion() >= Protocol.SPLITS;
     }
@@ -208,12 +212,13 @@ public final class EndEntryProposer {
         children.forEach((child, nodes) -> first.put(child, firstConfiguration(child, nodes)));
         PartitionEnd end =
                 new PartitionEnd(
-                        new LogPosition(log.lastIndex() + 1, log.promised()),
+                        new LogPosition(log.lastIndex() + 1, log.promises().epoch()),
                         log.nextSequence() - 1,
                         List.copyOf(children.keySet()));
         changes.propose(
-                log.memberships().latest().withEndEntry(new EndEntry(end, log.history(), first)),
-                null,
+                log.memberships()
+                        .latest()
+                        .withEndEntry(new EndEntry(end, log.promises().history(), first)),
                 new EngineEvent.Ended(context.partition(), end.children()));
     }
 

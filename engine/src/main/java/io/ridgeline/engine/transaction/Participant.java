@@ -1,7 +1,8 @@
-package io.ridgeline.engine.coordinator;
+package io.ridgeline.engine.transaction;
 
 import io.ridgeline.engine.context.ReplicaContext;
-import io.ridgeline.engine.log.LocksEntry;
+import io.ridgeline.engine.coordinator.Sequencer;
+import io.ridgeline.engine.log.Promises;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ExecuteTransaction;
@@ -25,6 +26,7 @@ public final class Participant {
     private static final int PREPARE_OVERHEAD_BYTES = 16 << 10;
 
     private final ReplicaLog log;
+    private final Promises promises;
     private final ReplicaContext context;
     private final Sequencer sequencer;
     private final KeyLocks locks;
@@ -34,6 +36,7 @@ public final class Participant {
     public Participant(
             ReplicaLog log, ReplicaContext context, Sequencer sequencer, KeyLocks locks) {
         this.log = log;
+        this.promises = log.promises();
         this.context = context;
         this.sequencer = sequencer;
         this.locks = locks;
@@ -91,7 +94,7 @@ public final class Participant {
     /// Appends the commit record like any other events, if the attempt is still open (T5).
     private void decide(ExecuteTransaction request, TransactionAttempt attempt) {
         boolean isOfThisEpoch =
-                attempt.history() == log.history() && attempt.epoch() == log.promised();
+                attempt.history() == promises.history() && attempt.epoch() == promises.epoch();
         if (isOfThisEpoch && !aborted.contains(attempt)) {
             unlockIfAppended(request, () -> sequencer.decide(request, true));
         } else if (!sequencer.decideByIds(request, request.transaction())) {
@@ -111,7 +114,8 @@ public final class Participant {
         // that no later epoch exists.
         sequencer.conflict(
                 request,
-                new AppendResult.Aborted(context.partition(), log.history(), log.promised()));
+                new AppendResult.Aborted(
+                        context.partition(), promises.history(), promises.epoch()));
     }
 
     private void commit(ExecuteTransaction request) {

@@ -1,5 +1,6 @@
-package io.ridgeline.engine.replica;
+package io.ridgeline.engine.reshard;
 
+import io.ridgeline.engine.lineage.AncestorTrim;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
@@ -8,28 +9,27 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
+import java.util.function.Consumer;
 
 /// Repeats trims in the ancestors, which then hide the events and free their space (E12). These are
 /// the only writes that a partition accepts after its end.
 final class AncestorTrims {
     private final Resharding resharding;
-    private final Resharding.Host host;
+    private final Consumer<ExecuteTransaction> executor;
 
     /// The next steps of trims. A reply must not call the shard, so they wait for the end of the
     /// turn.
     private final Queue<Runnable> steps = new ArrayDeque<>();
 
-    AncestorTrims(Resharding resharding, Resharding.Host host) {
+    AncestorTrims(Resharding resharding, Consumer<ExecuteTransaction> executor) {
         this.resharding = resharding;
-        this.host = host;
+        this.executor = executor;
     }
 
     /// {@return a trim that is acknowledged only once the ancestors have it, too}
@@ -57,7 +57,7 @@ final class AncestorTrims {
             long confirmed = each.firstVersion(stream, each.watermark().index());
             long wanted = Math.min(firstVersion, each.storage().lastVersion(stream) + 1);
             if (wanted > confirmed) {
-                missing.put(each.partition(), of(each.partition(), stream, wanted));
+                missing.put(each.partition(), AncestorTrim.of(each.partition(), stream, wanted));
             }
             firstVersion = Math.max(firstVersion, confirmed);
         }
@@ -73,7 +73,7 @@ final class AncestorTrims {
             trim.answer(acknowledgement);
             return;
         }
-        host.execute(
+        executor.accept(
                 new ExecuteTransaction(
                         oldest.getKey(),
                         oldest.getValue(),
@@ -102,29 +102,5 @@ final class AncestorTrims {
 
     boolean isIdle() {
         return steps.isEmpty();
-    }
-
-    /// {@return a trim that deletes the events below a version} Its id follows from its content.
-    private static Transaction of(PartitionId ancestor, StreamKey stream, long firstVersion) {
-        Trim trim = new Trim(stream, firstVersion - 1, 0);
-        return trim.toTransaction(idOf(ancestor, trim), 0);
-    }
-
-    /// {@return false for other writes, even for a client's trim that has taken an old route}
-    static boolean isFor(PartitionId ancestor, Transaction transaction) {
-        return transaction.isTrim()
-                && transaction.firstEvent().id().equals(idOf(ancestor, Trim.of(transaction)));
-    }
-
-    private static UUID idOf(PartitionId ancestor, Trim trim) {
-        String name =
-                Trim.TYPE
-                        + "/"
-                        + ancestor
-                        + "/"
-                        + trim.lastVersion()
-                        + "/"
-                        + trim.stream().stream();
-        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,4 +1,4 @@
-package io.ridgeline.engine.coordinator;
+package io.ridgeline.engine.transaction;
 
 import io.ridgeline.engine.request.TransactionAttempt;
 import java.util.HashMap;

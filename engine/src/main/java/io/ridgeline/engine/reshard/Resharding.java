@@ -1,9 +1,10 @@
-package io.ridgeline.engine.replica;
+package io.ridgeline.engine.reshard;
 
 import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.Ports;
-import io.ridgeline.engine.coordinator.EndEntryProposer;
 import io.ridgeline.engine.lineage.Lineage;
+import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.EndEntry;
 import io.ridgeline.engine.log.EpochStart.Reason;
 import io.ridgeline.engine.log.Member;
@@ -13,14 +14,21 @@ import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.Phase;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.message.Takeover.PollRequest;
-import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.replica.Candidate;
+import io.ridgeline.engine.replica.Coordinator;
+import io.ridgeline.engine.replica.PartitionReplica;
+import io.ridgeline.engine.request.TransactionAttempt;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
+import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.transport.Lane;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,13 +55,14 @@ public final class Resharding {
 
         /// Calls the replica of a partition, if there is one. An error stops that replica.
         void call(PartitionId partition, Consumer<PartitionReplica> input);
-
-        /// Passes a write to the replica of its partition, here or on another node.
-        void execute(ExecuteTransaction request);
     }
 
     private final Host host;
     private final Ports ports;
+    private final FailureDetector detector;
+
+    /// The proposer of each parent that is coordinated here. Each serves one epoch.
+    private final Map<Coordinator, EndEntryProposer> proposers = new IdentityHashMap<>();
 
     /// The highest history in which some node has shown a partition, perhaps before the layout
     /// arrived.
@@ -74,9 +83,10 @@ public final class Resharding {
     private boolean isReviewDue;
 
     /// Starts without parents and children.
-    public Resharding(Host host, Ports ports) {
+    public Resharding(Host host, Ports ports, FailureDetector detector) {
         this.host = host;
         this.ports = ports;
+        this.detector = detector;
     }
 
     /// {@return the splits and merges of the newest layout}
@@ -98,14 +108,15 @@ public final class Resharding {
     /// Connects the children with their ancestors, after replicas were opened, stopped or removed.
     public void link() {
         for (PartitionId partition : lineage.partitions()) {
-            host.call(partition, replica -> replica.log.ancestry().link(lineage, this::runningLog));
+            host.call(
+                    partition, replica -> replica.log().ancestry().link(lineage, this::runningLog));
         }
         isReviewDue = true;
     }
 
     private @Nullable ReplicaLog runningLog(PartitionId partition) {
         PartitionReplica replica = host.replicaOf(partition);
-        return replica == null || replica.isStopped() ? null : replica.log;
+        return replica == null || replica.isStopped() ? null : replica.log();
     }
 
     /// The state of a replica has changed.
@@ -140,7 +151,7 @@ public final class Resharding {
         for (PartitionId parent : lineage.parentsOf(answer.header().partition())) {
             PartitionReplica replica = host.replicaOf(parent);
             if (replica != null && replica.role() instanceof Coordinator coordinator) {
-                coordinator.endProposer.onPollAnswer(node, answer);
+                proposerOf(replica, coordinator).onPollAnswer(node, answer);
             }
         }
     }
@@ -153,14 +164,14 @@ public final class Resharding {
                 partition,
                 replica -> {
                     try {
-                        if (replica.log.ancestry().isComplete()) {
-                            result.add(lookup.apply(replica.log));
+                        if (replica.log().ancestry().isComplete()) {
+                            result.add(lookup.apply(replica.log()));
                         }
                     } catch (StorageException e) {
                         if (e.kind() != StorageException.Kind.DAMAGED) {
                             throw e;
                         }
-                        replica.log.ancestry().searchForDamage();
+                        replica.log().ancestry().searchForDamage();
                     }
                 });
         return result.stream().findFirst();
@@ -172,6 +183,7 @@ public final class Resharding {
             link();
             isReviewDue = false;
             openParents.clear();
+            proposers.keySet().removeIf(Coordinator::hasLeft);
             lineage.partitions().forEach(this::review);
         }
         if (!openParents.isEmpty()) {
@@ -215,9 +227,9 @@ public final class Resharding {
 
     /// A child that a recovery has given up owns no slots (E13).
     private void reviewHistory(PartitionReplica replica) {
-        int lowest = replica.log.ancestry().lowestValidHistory();
-        noteHistory(replica.partition(), Math.max(lowest, replica.log.history()));
-        if (replica.log.isGivenUp()) {
+        int lowest = replica.log().ancestry().lowestValidHistory();
+        noteHistory(replica.partition(), Math.max(lowest, replica.log().promises().history()));
+        if (replica.log().ancestry().isGivenUp()) {
             begun.remove(replica.partition());
             replica.onAncestorRecovered(lowest);
         }
@@ -238,7 +250,7 @@ public final class Resharding {
     /// The coordinator of the first parent takes over at once, and the others wait for it (E6).
     private void bootstrap(PartitionReplica child, List<EndEntry> ends) {
         try {
-            if (!child.log.bootstrap(ends)) {
+            if (!writeFirstEntry(child.log(), child.host().self(), ends)) {
                 return;
             }
         } catch (StorageException e) {
@@ -250,58 +262,90 @@ public final class Resharding {
         }
         PartitionId parent = lineage.parentsOf(child.partition()).getFirst();
         NodeId heir = Objects.requireNonNull(host.replicaOf(parent)).coordinator();
-        long epoch = child.log.last().epoch();
-        UUID storageId = heir == null ? null : child.log.memberships().latest().storageId(heir);
+        long epoch = child.log().last().epoch();
+        UUID storageId = heir == null ? null : child.log().memberships().latest().storageId(heir);
         if (heir != null
                 && storageId != null
                 && !storageId.equals(Member.NO_STORAGE)
-                && child.log.promised() == epoch) {
-            if (!heir.equals(child.host.self())) {
-                child.leadership.infer(heir, epoch + 1, Phase.TAKING_OVER);
-            } else if (!child.leadership.isLed() && !child.host.isShuttingDown()) {
+                && child.log().promises().epoch() == epoch) {
+            if (!heir.equals(child.host().self())) {
+                child.leadership().infer(heir, epoch + 1, Phase.TAKING_OVER);
+            } else if (!child.leadership().isLed() && !child.host().isShuttingDown()) {
                 Candidate.start(child, Reason.TAKEOVER, 0);
             }
         }
         child.onAncestryChanged();
     }
 
+    private EndEntryProposer proposerOf(PartitionReplica parent, Coordinator coordinator) {
+        return proposers.computeIfAbsent(
+                coordinator,
+                _ -> {
+                    EndEntryProposer proposer =
+                            new EndEntryProposer(
+                                    parent.log(),
+                                    parent.host(),
+                                    detector,
+                                    coordinator.changes(),
+                                    coordinator.locks());
+                    coordinator
+                            .admission()
+                            .limitLocks(attempt ->
+                                    !proposer.isDraining() || holdsLock(attempt, parent));
+                    return proposer;
+                });
+    }
+
+    /// An attempt that holds a lock in a draining partition may take more, or it could not finish.
+    private boolean holdsLock(TransactionAttempt attempt, PartitionReplica parent) {
+        return endingWith(parent).stream()
+                .flatMap(each -> Stream.ofNullable(host.replicaOf(each)))
+                .flatMap(each -> each.role().locks().stream())
+                .anyMatch(lock -> lock.attempt().equals(attempt));
+    }
+
     private void pollChildren(PartitionReplica parent) {
-        if (parent.log.endEntry() != null || !(parent.role() instanceof Coordinator coordinator)) {
+        if (parent.log().endEntry() != null
+                || !(parent.role() instanceof Coordinator coordinator)) {
             return;
         }
         PartitionReplica first = host.replicaOf(endingWith(parent).getFirst());
-        NodeId target = first == null || first.log.endEntry() != null ? null : first.coordinator();
-        if (target != null && !target.equals(parent.host.self())) {
-            coordinator.handOverTo(target);
+        NodeId target =
+                first == null || first.log().endEntry() != null ? null : first.coordinator();
+        if (target != null && !target.equals(parent.host().self())) {
+            coordinator.failback().handOverTo(target);
         }
         SortedMap<PartitionId, List<NodeId>> children = new TreeMap<>();
         lineage.childrenOf(parent.partition())
                 .forEach(child -> children.put(child, host.nodesOf(child)));
-        coordinator.endProposer.review(
-                children,
-                coordinator.acceptsWrites(),
-                (node, child, nonce) -> poll(parent, node, child, nonce));
+        proposerOf(parent, coordinator)
+                .review(
+                        children,
+                        coordinator.admission().acceptsWrites(),
+                        (node, child, nonce) -> poll(parent, node, child, nonce));
     }
 
     private void poll(PartitionReplica parent, NodeId node, PartitionId child, long nonce) {
         PartitionReplica local = host.replicaOf(child);
-        if (!node.equals(parent.host.self())) {
+        if (!node.equals(parent.host().self())) {
             Header header =
-                    new Header(child, histories.getOrDefault(child, 0), 0, parent.log.storageId());
-            parent.host.send(node, Lane.CONTROL, new PollRequest(header, nonce));
+                    new Header(
+                            child, histories.getOrDefault(child, 0), 0, parent.log().storageId());
+            parent.host().send(node, Lane.CONTROL, new PollRequest(header, nonce));
         } else if (local != null && local.answersPolls()) {
-            onPollAnswer(node, local.leadership.pollAnswer(nonce, false));
+            onPollAnswer(node, local.leadership().pollAnswer(nonce, false));
         }
     }
 
     private void tryToEnd(PartitionReplica parent) {
-        if (parent.log.endEntry() == null && parent.role() instanceof Coordinator coordinator) {
-            coordinator.endProposer.tryToEnd(
-                    endingWith(parent).stream()
-                            .filter(other -> !other.equals(parent.partition()))
-                            .map(this::stageOf)
-                            .findFirst()
-                            .orElse(EndEntryProposer.Stage.DRAINED));
+        if (parent.log().endEntry() == null && parent.role() instanceof Coordinator coordinator) {
+            proposerOf(parent, coordinator)
+                    .tryToEnd(
+                            endingWith(parent).stream()
+                                    .filter(other -> !other.equals(parent.partition()))
+                                    .map(this::stageOf)
+                                    .findFirst()
+                                    .orElse(EndEntryProposer.Stage.DRAINED));
         }
     }
 
@@ -312,11 +356,47 @@ public final class Resharding {
 
     private EndEntryProposer.Stage stageOf(PartitionId parent) {
         PartitionReplica replica = host.replicaOf(parent);
-        if (replica != null && replica.log.endEntry() != null) {
+        if (replica != null && replica.log().endEntry() != null) {
             return EndEntryProposer.Stage.ENDED;
         }
         return replica != null && replica.role() instanceof Coordinator coordinator
-                ? coordinator.endProposer.stage()
+                ? proposerOf(replica, coordinator).stage()
                 : EndEntryProposer.Stage.WAITING;
+    }
+
+    /// Writes the first entry of a child, if it names this replica (E6).
+    ///
+    /// Epochs and histories continue those of the parents. So no attempt of a transaction that
+    /// names an epoch of a parent can commit here (T5).
+    ///
+    /// @param parents the confirmed end entries of all parents, in the order of the lineage
+    /// @return whether it was written
+    private static boolean writeFirstEntry(ReplicaLog log, NodeId self, List<EndEntry> parents) {
+        // After a recovery, the older end may name logs that were given up (E13).
+        EndEntry newest =
+                parents.stream()
+                        .reduce((one, other) -> other.history() > one.history() ? other : one)
+                        .orElseThrow();
+        Configuration first = newest.children().get(log.partition());
+        int history = newest.history();
+        if (first == null
+                || !first.names(self, log.storageId())
+                || history < log.promises().history()) {
+            return false;
+        }
+        long epoch =
+                parents.stream()
+                        .mapToLong(parent -> parent.end().position().epoch())
+                        .max()
+                        .orElseThrow();
+        log.promises().joinHistory(history);
+        log.promises().inherit(epoch);
+        log.append(
+                Entry.of(
+                        log.partition(),
+                        new LogPosition(1, epoch),
+                        EntryKind.CONFIGURATION,
+                        first.encode()));
+        return true;
     }
 }

@@ -1,4 +1,4 @@
-package io.ridgeline.engine.log;
+package io.ridgeline.engine.transaction;
 
 import io.ridgeline.engine.request.TransactionAttempt;
 import io.ridgeline.spi.codec.ByteReader;

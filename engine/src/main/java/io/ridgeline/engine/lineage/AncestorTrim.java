@@ -1,0 +1,38 @@
+package io.ridgeline.engine.lineage;
+
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+
+/// The trims that a child repeats in its ancestors (E12). They are told from those of clients by
+/// their event id.
+public final class AncestorTrim {
+    private AncestorTrim() {}
+
+    /// {@return a trim that deletes the events below a version} Its id follows from its content.
+    public static Transaction of(PartitionId ancestor, StreamKey stream, long firstVersion) {
+        Trim trim = new Trim(stream, firstVersion - 1, 0);
+        return trim.toTransaction(idOf(ancestor, trim), 0);
+    }
+
+    /// {@return false for other writes, even for a client's trim that has taken an old route}
+    public static boolean isFor(PartitionId ancestor, Transaction transaction) {
+        return transaction.isTrim()
+                && transaction.firstEvent().id().equals(idOf(ancestor, Trim.of(transaction)));
+    }
+
+    private static UUID idOf(PartitionId ancestor, Trim trim) {
+        String name =
+                Trim.TYPE
+                        + "/"
+                        + ancestor
+                        + "/"
+                        + trim.lastVersion()
+                        + "/"
+                        + trim.stream().stream();
+        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
+    }
+}

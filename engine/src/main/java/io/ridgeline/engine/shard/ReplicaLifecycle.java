@@ -1,0 +1,191 @@
+package io.ridgeline.engine.shard;
+
+import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.lineage.Lineage;
+import io.ridgeline.engine.replica.PartitionReplica;
+import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.state.Placement;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.storage.LogBucket;
+import io.ridgeline.spi.storage.StorageException;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Opens, starts, stops and removes the replicas of a shard, and with them their logs.
+final class ReplicaLifecycle {
+    private final HostedReplica.Services shard;
+    private final LogBucket bucket;
+    private final ReplicaTable replicas;
+    private final NodeId self;
+
+    /// The version of the placements; 0 for those of the founding.
+    private long layoutVersion;
+
+    /// Whether logs wait to be deleted or created, at the end of the turn or until the disk has
+    /// space.
+    private boolean hasPendingLogs;
+
+    /// The disk space for the outcomes of prepared transactions.
+    private long reservedDiskBytes;
+
+    private boolean isStarted;
+    private boolean stopping;
+    private boolean failed;
+
+    /// The start time of the newest incarnation of this node that a peer has reported.
+    private long newestIncarnation;
+
+    /// Opens the replicas that have data in the bucket.
+    ReplicaLifecycle(HostedReplica.Services shard, LogBucket bucket) {
+        this.shard = shard;
+        this.bucket = bucket;
+        this.replicas = shard.replicas();
+        this.self = shard.settings().self().node();
+        List.copyOf(bucket.partitions()).forEach(this::open);
+    }
+
+    private HostedReplica open(PartitionId partition) {
+        @Nullable List<NodeId> nodes = replicas.placements().get(partition);
+        // If nothing says which nodes have the partition, another one may have its log.
+        Placement placement = new Placement(nodes == null ? List.of(self) : nodes, nodes != null);
+        HostedReplica hosted =
+                new HostedReplica(shard, this, partition, placement, bucket.open(partition));
+        replicas.add(hosted);
+        shard.resharding().link();
+        if (nodes != null && layoutVersion > 0) {
+            hosted.call(replica -> replica.onPlaced(nodes));
+        }
+        return hosted;
+    }
+
+    private void remove(HostedReplica hosted) {
+        bucket.remove(hosted.partition());
+        hosted.onRemoved();
+        replicas.remove(hosted);
+        shard.resharding().link();
+        shard.agenda().dropPages(hosted);
+        shard.ports().record(new EngineEvent.ReplicaRemoved(hosted.partition()));
+    }
+
+    void start() {
+        TreeSet<NodeId> nodes = new TreeSet<>();
+        replicas.placements().values().forEach(nodes::addAll);
+        replicas.opened().forEach(replica -> replica.log().replicas().nodes().forEach(nodes::add));
+        shard.peers().start(nodes);
+        isStarted = true;
+        replicas.callAll(PartitionReplica::start);
+        shard.resharding().link();
+        updateLogs();
+    }
+
+    void onLayout(long version, SortedMap<PartitionId, List<NodeId>> nodes, Lineage lineage) {
+        if (version <= layoutVersion || failed) {
+            return;
+        }
+        replicas.placements().clear();
+        replicas.placements().putAll(nodes);
+        layoutVersion = version;
+        shard.resharding().onLayout(lineage);
+        nodes.forEach((partition, placed) ->
+                replicas.call(partition, replica -> replica.onPlaced(placed)));
+        if (isStarted) {
+            updateLogs();
+        }
+    }
+
+    void found(PartitionId partition, List<NodeId> founders) {
+        if (layoutVersion == 0 && !failed && !replicas.placements().containsKey(partition)) {
+            replicas.placements().put(partition, founders.stream().sorted().toList());
+            updateLogs();
+        }
+    }
+
+    // ---- logs ----
+
+    void updateLogsSoon() {
+        hasPendingLogs = true;
+    }
+
+    void endTurn() {
+        if (hasPendingLogs) {
+            updateLogs();
+        }
+    }
+
+    /// Deletes the logs of obsolete replicas, and creates those that should be here.
+    private void updateLogs() {
+        hasPendingLogs = false;
+        if (failed || newestIncarnation > 0) {
+            return;
+        }
+        try {
+            replicas.all().stream()
+                    .filter(HostedReplica::isObsolete)
+                    .toList()
+                    .forEach(this::remove);
+            replicas.placements()
+                    .forEach((partition, nodes) -> {
+                        if (nodes.contains(self) && replicas.get(partition) == null) {
+                            open(partition).call(PartitionReplica::start);
+                        }
+                    });
+        } catch (StorageException e) {
+            if (e.kind() == StorageException.Kind.FULL) {
+                hasPendingLogs = true;
+            } else {
+                onStorageFailed(e);
+            }
+        }
+    }
+
+    long clientBytesFree() {
+        return bucket.clientBytesFree() - reservedDiskBytes;
+    }
+
+    void reserveDisk(long bytes) {
+        reservedDiskBytes += bytes;
+    }
+
+    // ---- the end ----
+
+    void stop() {
+        stopping = true;
+        replicas.callAll(replica -> replica.role().onShutdown());
+    }
+
+    boolean isStopping() {
+        return stopping;
+    }
+
+    /// A newer incarnation of this node exists, so that this one must stop (H8).
+    void onOutdated(long newest) {
+        long startedAt = shard.settings().self().startedAt();
+        if (newest > startedAt && newest > newestIncarnation) {
+            newestIncarnation = newest;
+            shard.ports().record(new EngineEvent.Outdated(startedAt, newest));
+            haltAll("a newer incarnation of this node exists", Cause.PARTITION_STOPPED);
+        }
+    }
+
+    void onStorageFailed(StorageException failure) {
+        if (failed) {
+            return;
+        }
+        failed = true;
+        shard.peers().setDiskStalled(-1);
+        String reason = String.valueOf(failure.getMessage());
+        shard.ports().record(new EngineEvent.StorageFailed(reason));
+        haltAll("storage failed: " + reason, Cause.STORAGE_FAILED);
+    }
+
+    boolean hasStorageFailed() {
+        return failed;
+    }
+
+    void haltAll(String reason, Cause cause) {
+        replicas.all().forEach(hosted -> hosted.halt(reason, cause));
+    }
+}
