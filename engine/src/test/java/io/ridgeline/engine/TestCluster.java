@@ -55,6 +55,7 @@ final class TestCluster {
     final Set<String> cut = new HashSet<>();
     Timings timings = Timings.DEFAULT;
     Limits limits = Limits.DEFAULT;
+    AdaptationPolicy adaptation = AdaptationPolicy.OFF;
     double loss;
     long delayMax = MILLI;
     long now = SECOND;
@@ -108,7 +109,7 @@ final class TestCluster {
                                     new UUID(9, 9),
                                     replicas,
                                     quorum,
-                                    AdaptationPolicy.OFF,
+                                    adaptation,
                                     limits,
                                     timings,
                                     Protocol.VERSIONS),

@@ -48,7 +48,10 @@ public final class Commands {
             case ChangeQuorum change ->
                     onCoordinator(
                             replica,
-                            role -> new ChangeQuorumHandler(log, role.changes()).handle(change));
+                            role ->
+                                    new ChangeQuorumHandler(
+                                                    log, host, role.changes(), role.replication())
+                                            .handle(change));
             case SkipEvent skip ->
                     onCoordinator(
                             replica,

@@ -28,7 +28,6 @@ import io.ridgeline.spi.transport.Lane;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,7 +61,7 @@ public final class Resharding {
     private final FailureDetector detector;
 
     /// The proposer of each parent that is coordinated here. Each serves one epoch.
-    private final Map<Coordinator, EndEntryProposer> proposers = new IdentityHashMap<>();
+    private final Map<Coordinator, EndEntryProposer> proposers = new HashMap<>();
 
     /// The highest history in which some node has shown a partition, perhaps before the layout
     /// arrived.
