@@ -6,9 +6,9 @@ import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.runtime.access.Credentials;
+import io.ridgeline.runtime.access.DelegatedLogins;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.node.Node;
-import io.ridgeline.runtime.node.RunningNode;
 import io.vertx.core.Vertx;
 import jakarta.inject.Singleton;
 import java.security.cert.X509Certificate;
@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import javax.security.auth.x500.X500Principal;
@@ -67,7 +68,8 @@ final class ClientPool {
 
     /// {@return the address at which clients reach this node, as host:port}
     String advertisedAddress() {
-        return running().clientAddress(node.configuration().node());
+        return ifRunning(Optional.ofNullable(node.running()))
+                .clientAddress(node.configuration().node());
     }
 
     private synchronized Pooled acquire(Key key) {
@@ -104,7 +106,7 @@ final class ClientPool {
     }
 
     private RidgelineClient connect(Key key) {
-        RunningNode running = running();
+        DelegatedLogins logins = ifRunning(node.delegatedLogins());
         RidgelineConfig config = node.configuration().values();
         RidgelineClient.Builder client =
                 RidgelineClient.builder()
@@ -126,18 +128,17 @@ final class ClientPool {
         if (!key.credentials().token().isEmpty()) {
             client.token(key.credentials().token());
         } else if (certificate != null) {
-            client.token(() -> running.delegatedLogins().issue(certificate));
+            client.token(() -> logins.issue(certificate));
         }
         return client.build();
     }
 
-    private RunningNode running() {
-        RunningNode running = node.running();
-        if (running == null || node.isStopping()) {
+    private <T> T ifRunning(Optional<T> part) {
+        if (part.isEmpty() || node.isStopping()) {
             throw new ConsoleError(
                     ErrorCode.NOT_READY,
                     "this node is starting or stopping; wait, or open the console of another node");
         }
-        return running;
+        return part.get();
     }
 }

@@ -1,9 +1,9 @@
 package io.ridgeline.server;
 
 import io.ridgeline.runtime.config.NodeConfiguration;
-import io.ridgeline.runtime.node.StorageRepair;
-import io.ridgeline.runtime.node.StorageRepair.Finding;
-import io.ridgeline.runtime.node.StorageRepair.Report;
+import io.ridgeline.runtime.repair.StorageRepair;
+import io.ridgeline.runtime.repair.StorageRepair.Finding;
+import io.ridgeline.runtime.repair.StorageRepair.Report;
 
 /// The command `storage repair`.
 final class RepairCommand {

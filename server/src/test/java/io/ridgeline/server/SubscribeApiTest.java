@@ -49,7 +49,8 @@ class SubscribeApiTest {
     void disconnect() {
         subscriptions.cancel(null);
         channel.shutdownNow();
-        await().atMost(Duration.ofSeconds(20)).until(() -> node.reads().subscriptions() == 0);
+        await().atMost(Duration.ofSeconds(20))
+                .until(() -> node.subscriptions().open().count() == 0);
     }
 
     private Iterator<SubscribeFrame> subscribe(SubscribeRequest.Builder request) {

@@ -11,7 +11,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.runtime.call.TrackedCall;
-import io.ridgeline.runtime.refusal.AccessRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

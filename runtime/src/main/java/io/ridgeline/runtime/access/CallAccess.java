@@ -4,7 +4,6 @@ import io.grpc.Context;
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.StreamCondition;
-import io.ridgeline.runtime.refusal.AccessRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.Events;

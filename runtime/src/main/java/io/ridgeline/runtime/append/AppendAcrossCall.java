@@ -8,13 +8,13 @@ import io.ridgeline.engine.transaction.MultiKeyTransaction;
 import io.ridgeline.engine.transaction.MultiKeyTransaction.Part;
 import io.ridgeline.engine.transaction.TransactionResult;
 import io.ridgeline.runtime.access.CallAccess;
-import io.ridgeline.runtime.refusal.AppendRefusals;
+import io.ridgeline.runtime.append.message.AppendRequestParser;
+import io.ridgeline.runtime.append.message.AppendResponseWriter;
+import io.ridgeline.runtime.append.message.ParsedAppend;
+import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.wire.AppendRequestParser;
-import io.ridgeline.runtime.wire.AppendResponseWriter;
 import io.ridgeline.runtime.wire.EncodedMessage;
-import io.ridgeline.runtime.wire.ParsedAppend;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.spi.event.Transaction;
 import java.util.ArrayList;
@@ -31,18 +31,21 @@ final class AppendAcrossCall {
     /// The request, the parts with their tags, and the part that is on its way.
     private static final int COPIES_IN_MEMORY = 3;
 
-    private final AppendRouter router;
+    private final AppendSteps steps;
+    private final NodeContext context;
     private final AdmissionControl admission;
     private final DriverHost driver;
     private final StreamObserver<EncodedMessage> response;
     private final CallAccess access = CallAccess.current();
 
     AppendAcrossCall(
-            AppendRouter router,
+            AppendSteps steps,
+            NodeContext context,
             AdmissionControl admission,
             DriverHost driver,
             StreamObserver<EncodedMessage> response) {
-        this.router = router;
+        this.steps = steps;
+        this.context = context;
         this.admission = admission;
         this.driver = driver;
         this.response = response;
@@ -52,8 +55,8 @@ final class AppendAcrossCall {
         try {
             AppendRequestParser.ParsedParts request =
                     AppendRequestParser.parseParts(
-                            message, router.limits(), System.currentTimeMillis() * 1_000);
-            if (router.schemas().isNeeded(request.parts())) {
+                            message, steps.limits(), System.currentTimeMillis() * 1_000);
+            if (steps.check().isNeeded(request.parts())) {
                 validate(request, callDeadlineNanos);
             } else {
                 start(request, callDeadlineNanos);
@@ -67,7 +70,7 @@ final class AppendAcrossCall {
 
     private void validate(AppendRequestParser.ParsedParts request, long callDeadlineNanos) {
         CompletableFuture<?> _ =
-                router.schemas()
+                steps.check()
                         .check(request.parts())
                         .thenAccept(checked ->
                                 start(
@@ -95,7 +98,7 @@ final class AppendAcrossCall {
             Transaction events = Objects.requireNonNull(part.transaction());
             // A lock holds up all streams of the key.
             access.requireStream(events.partitionKey());
-            Refusal refusal = router.check(part, events, access);
+            Refusal refusal = steps.router().check(part, events, access);
             if (refusal != null) {
                 throw new RefusedException(refusal);
             }
@@ -140,7 +143,7 @@ final class AppendAcrossCall {
                 .filter(_ -> reason instanceof AppendResult.VersionConflict)
                 .flatMap(part -> Stream.ofNullable(part.mismatch()))
                 .findFirst()
-                .orElseGet(() -> AppendRefusals.of(reason, router.addresses()));
+                .orElseGet(() -> AppendRefusals.of(reason, steps.addresses()));
     }
 
     private void answer(List<String> keys, Map<String, AppendResult.Appended> byKey) {
@@ -148,7 +151,7 @@ final class AppendAcrossCall {
         AppendResponseWriter.writeParts(
                 out,
                 keys.stream().map(key -> Optional.ofNullable(byKey.get(key))).toList(),
-                router.table().clusterId());
+                context.partitions().clusterId());
         response.onNext(out.toMessage());
         response.onCompleted();
     }

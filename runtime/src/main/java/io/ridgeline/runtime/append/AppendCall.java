@@ -7,13 +7,12 @@ import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.runtime.access.CallAccess;
-import io.ridgeline.runtime.refusal.AppendRefusals;
+import io.ridgeline.runtime.append.message.AppendRequestParser;
+import io.ridgeline.runtime.append.message.AppendResponseWriter;
+import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.wire.AppendRequestParser;
-import io.ridgeline.runtime.wire.AppendResponseWriter;
 import io.ridgeline.runtime.wire.EncodedMessage;
-import io.ridgeline.runtime.wire.ParsedAppend;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 /// An `Append` call.
 final class AppendCall extends ServerCall.Listener<byte[]> {
     private final ServerCall<byte[], EncodedMessage> call;
-    private final AppendRouter router;
+    private final AppendSteps steps;
     private final long deadlineNanos;
     private final CallAccess access = CallAccess.current();
     private byte @Nullable [] message;
     private @Nullable PendingAppend pending;
 
-    AppendCall(ServerCall<byte[], EncodedMessage> call, AppendRouter router, long deadlineNanos) {
+    AppendCall(ServerCall<byte[], EncodedMessage> call, AppendSteps steps, long deadlineNanos) {
         this.call = call;
-        this.router = router;
+        this.steps = steps;
         this.deadlineNanos = deadlineNanos;
     }
 
@@ -59,15 +58,14 @@ final class AppendCall extends ServerCall.Listener<byte[]> {
         try {
             parsed =
                     AppendRequestParser.parseRequest(
-                            received, router.limits(), System.currentTimeMillis() * 1_000);
+                            received, steps.limits(), System.currentTimeMillis() * 1_000);
         } catch (MalformedProtoException e) {
             close(Refusal.invalid("message", "is not an AppendRequest: " + e.getMessage()));
             return;
         }
         List<ParsedAppend> appends = List.of(parsed);
-        if (router.schemas().isNeeded(appends)) {
-            CallFailure.endOnFailure(
-                    call, router.schemas().check(appends).thenAccept(this::submit));
+        if (steps.check().isNeeded(appends)) {
+            CallFailure.endOnFailure(call, steps.check().check(appends).thenAccept(this::submit));
         } else {
             submit(appends);
         }
@@ -75,7 +73,7 @@ final class AppendCall extends ServerCall.Listener<byte[]> {
 
     private void submit(List<ParsedAppend> appends) {
         AppendRouter.RoutedAppends routed =
-                router.route(appends, access, deadlineNanos, this::answer);
+                steps.router().route(appends, access, deadlineNanos, this::answer);
         pending = routed.appends().getFirst();
         boolean isRefused = routed.hasRefusals();
         routed.submit();
@@ -100,13 +98,13 @@ final class AppendCall extends ServerCall.Listener<byte[]> {
                 Partition forwarded = answered.forwardedPartition();
                 if (forwarded != null) {
                     AppendResponseWriter.writeResponseCoordinator(
-                            out, CoordinatorHint.of(forwarded, router.addresses()));
+                            out, CoordinatorHint.of(forwarded, steps.addresses()));
                 }
                 call.sendHeaders(new Metadata());
                 call.sendMessage(out.toMessage());
                 call.close(Status.OK, new Metadata());
             } else if (result != null) {
-                close(AppendRefusals.of(result, router.addresses()));
+                close(AppendRefusals.of(result, steps.addresses()));
             } else {
                 close(Refusal.of(ErrorCode.INTERNAL, "internal error: the append has no result"));
             }

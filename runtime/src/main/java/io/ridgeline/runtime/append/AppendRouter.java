@@ -1,25 +1,18 @@
 package io.ridgeline.runtime.append;
 
-import io.grpc.ServerCall;
-import io.grpc.stub.StreamObserver;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.access.CallAccess;
-import io.ridgeline.runtime.call.UnreadResponses;
-import io.ridgeline.runtime.memory.MemoryShare;
-import io.ridgeline.runtime.refusal.AppendRefusals;
+import io.ridgeline.runtime.append.message.ParsedAppend;
+import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.remote.ForwardedAppend;
 import io.ridgeline.runtime.remote.RemoteNodes;
-import io.ridgeline.runtime.schema.SchemaValidator;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.runtime.trace.TracedWrite;
-import io.ridgeline.runtime.wire.AppendLimits;
-import io.ridgeline.runtime.wire.EncodedMessage;
-import io.ridgeline.runtime.wire.ParsedAppend;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Transaction;
@@ -32,76 +25,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Routes appends to the shards of their partitions. Thread-safe.
-public final class AppendRouter {
+final class AppendRouter {
     private static final long RETRY_AFTER_MILLIS = 50;
 
-    private final Supplier<@Nullable PartitionTable> partitions;
-    private final AppendLimits limits;
-    private final Function<NodeId, String> addresses;
+    private final NodeContext context;
     private final RemoteNodes remoteNodes;
-    private final UnreadResponses unreadResponses;
-    private final SchemaValidator schemas;
     private final AdmissionControl admission;
-    private final DriverHost driver;
-    private final int callAppendsMax;
-    private final long callBytesMax;
-    private volatile boolean stopping;
 
-    /// @param partitions returns null until the node has opened its partitions
-    /// @param addresses the address at which clients reach a node, as host:port; empty if unknown
-    /// @param remoteNodes the nodes that appends are forwarded to
-    /// @param unreadResponses shared by all calls of the node
-    /// @param memory the memory for appends that are not answered yet
-    /// @param callAppendsMax the maximum number of unanswered appends of one call
-    /// @param callBytesMax the maximum sum of their bytes
-    public AppendRouter(
-            Supplier<@Nullable PartitionTable> partitions,
-            AppendLimits limits,
-            Function<NodeId, String> addresses,
-            RemoteNodes remoteNodes,
-            UnreadResponses unreadResponses,
-            SchemaValidator schemas,
-            MemoryShare memory,
-            int callAppendsMax,
-            long callBytesMax) {
-        this.partitions = partitions;
-        this.limits = limits;
-        this.addresses = addresses;
+    AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionControl admission) {
+        this.context = context;
         this.remoteNodes = remoteNodes;
-        this.unreadResponses = unreadResponses;
-        this.schemas = schemas;
-        this.admission = new AdmissionControl(memory);
-        this.driver = new DriverHost(partitions);
-        this.callAppendsMax = callAppendsMax;
-        this.callBytesMax = callBytesMax;
-    }
-
-    /// {@return the listener for an `Append` call}
-    public ServerCall.Listener<byte[]> append(
-            ServerCall<byte[], EncodedMessage> call, long callDeadlineNanos) {
-        return new AppendCall(call, this, callDeadlineNanos).start();
-    }
-
-    /// {@return the listener for an `AppendStream` call}
-    public ServerCall.Listener<byte[]> appendStream(
-            ServerCall<byte[], EncodedMessage> call, long callDeadlineNanos) {
-        return new AppendStreamCall(call, this, callDeadlineNanos).start();
-    }
-
-    /// Answers an `AppendAcross` call.
-    public void appendAcross(
-            byte[] message, long callDeadlineNanos, StreamObserver<EncodedMessage> response) {
-        new AppendAcrossCall(this, admission, driver, response).start(message, callDeadlineNanos);
-    }
-
-    /// Adds a partition, so that its overdue locks are resolved. Called before its shard starts.
-    public void addPartition(Partition partition) {
-        partition.setLockResolver(driver::resolve);
+        this.admission = admission;
     }
 
     /// {@return why a valid append cannot be submitted; null if it can}
@@ -113,65 +50,20 @@ public final class AppendRouter {
         if (forbidden != null) {
             return forbidden;
         }
-        if (stopping) {
+        if (context.isStopping()) {
             return Refusal.stopping();
         }
-        PartitionTable table = partitions.get();
-        if (table == null) {
+        if (!context.hasPartitions()) {
             return Refusal.starting();
         }
+        PartitionTable table = context.partitions();
         UUID cluster = append.positionCluster();
         if (cluster != null && !cluster.equals(table.clusterId())) {
             return AppendRefusals.of(
                     new AppendResult.PositionInvalid(table.ofKey(transaction.partitionKey()).id()),
-                    addresses);
+                    context.addresses());
         }
         return null;
-    }
-
-    /// {@return the partitions, once an append has passed [#check]}
-    PartitionTable table() {
-        return Objects.requireNonNull(partitions.get());
-    }
-
-    /// {@return the number of appends that wait for a shard or for their confirmation}
-    public int pendingAppends() {
-        return admission.appends();
-    }
-
-    /// {@return the bytes of the [#pendingAppends]}
-    public long pendingBytes() {
-        return admission.bytes();
-    }
-
-    SchemaValidator schemas() {
-        return schemas;
-    }
-
-    AppendLimits limits() {
-        return limits;
-    }
-
-    /// {@return the address at which clients reach a node, as host:port; empty if unknown}
-    Function<NodeId, String> addresses() {
-        return addresses;
-    }
-
-    UnreadResponses unreadResponses() {
-        return unreadResponses;
-    }
-
-    int callAppendsMax() {
-        return callAppendsMax;
-    }
-
-    long callBytesMax() {
-        return callBytesMax;
-    }
-
-    /// Refuses new appends from now on. Those in progress continue.
-    public void stop() {
-        stopping = true;
     }
 
     /// The appends of one message, routed but not submitted yet.
@@ -234,13 +126,13 @@ public final class AppendRouter {
             Transaction transaction = append.transaction();
             Refusal refusal = append.refusal();
             if (refusal != null || transaction == null) {
-                return new PendingAppend(append.bytes(), nonNull(refusal));
+                return new PendingAppend(append.bytes(), Objects.requireNonNull(refusal));
             }
             Refusal obstacle = check(append, transaction, access);
             if (obstacle != null) {
                 return new PendingAppend(append.bytes(), obstacle);
             }
-            Partition partition = table().ofKey(transaction.partitionKey());
+            Partition partition = context.partitions().ofKey(transaction.partitionKey());
             if (!admission.tryAcquire(append.bytes())) {
                 return new PendingAppend(append.bytes(), overloaded(partition.id()));
             }
@@ -269,7 +161,7 @@ public final class AppendRouter {
                             ? null
                             : remoteNodes.prepareForward(
                                     partition.id(), target, deadline - nowNanos);
-            Refusal refused = forwarded == null ? null : forwarded.admit(addresses);
+            Refusal refused = forwarded == null ? null : forwarded.admit(context.addresses());
             if (refused != null) {
                 admission.cancel(append.bytes());
                 return new PendingAppend(append.bytes(), refused);
@@ -318,15 +210,8 @@ public final class AppendRouter {
         }
     }
 
-    private static Refusal nonNull(@Nullable Refusal refusal) {
-        if (refusal == null) {
-            throw new IllegalStateException("neither a transaction nor a refusal");
-        }
-        return refusal;
-    }
-
     static Refusal overloaded(PartitionId partition) {
-        return AppendRefusals.overloaded(
+        return Refusal.overloaded(
                 "memory for appends",
                 RETRY_AFTER_MILLIS,
                 Map.of("partition", partition.toString()));

@@ -6,17 +6,17 @@ import io.grpc.Status;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.append.message.AppendRequestParser;
+import io.ridgeline.runtime.append.message.AppendResponseWriter;
+import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.call.RequestLimiter;
 import io.ridgeline.runtime.call.TrackedCall;
 import io.ridgeline.runtime.call.UnreadResponse;
-import io.ridgeline.runtime.refusal.AppendRefusals;
+import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.wire.AppendRequestParser;
-import io.ridgeline.runtime.wire.AppendResponseWriter;
 import io.ridgeline.runtime.wire.EncodedMessage;
-import io.ridgeline.runtime.wire.ParsedAppend;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,7 +40,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
     private static final int ANSWER_BYTES = 300;
 
     private final ServerCall<byte[], EncodedMessage> call;
-    private final AppendRouter router;
+    private final AppendSteps steps;
     private final long deadlineNanos;
     private final CallAccess access = CallAccess.current();
     private final Queue<PendingAppend> pending = new ConcurrentLinkedQueue<>();
@@ -53,8 +53,8 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
     /// Whether the call reads no requests until enough appends are answered.
     private volatile boolean paused;
 
-    /// Whether a request is with the [io.ridgeline.runtime.schema.SchemaValidator]. The call reads
-    /// the next one afterwards, which keeps their order.
+    /// Whether a request is with the [AppendCheck]. The call reads the next one afterwards, which
+    /// keeps their order.
     private volatile boolean validating;
 
     /// The status that ends the call once everything is answered; null while the client may send
@@ -68,11 +68,14 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
     private boolean closed;
 
     AppendStreamCall(
-            ServerCall<byte[], EncodedMessage> call, AppendRouter router, long deadlineNanos) {
+            ServerCall<byte[], EncodedMessage> call,
+            AppendSteps steps,
+            UnreadResponses unreadResponses,
+            long deadlineNanos) {
         this.call = call;
-        this.router = router;
+        this.steps = steps;
         this.deadlineNanos = deadlineNanos;
-        unread = router.unreadResponses().forCurrentCall(this::drain);
+        unread = unreadResponses.forCurrentCall(this::drain);
     }
 
     AppendStreamCall start() {
@@ -93,7 +96,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         try {
             parsed =
                     AppendRequestParser.parseStreamRequest(
-                            message, router.callAppendsMax(), router.limits(), nowMicros());
+                            message, steps.callAppendsMax(), steps.limits(), nowMicros());
         } catch (RefusedException e) {
             endWith(e.refusal());
             return;
@@ -105,7 +108,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
             endWith(Refusal.invalid("appends", "is empty"));
             return;
         }
-        if (router.schemas().isNeeded(parsed)) {
+        if (steps.check().isNeeded(parsed)) {
             validate(parsed);
         } else {
             submit(parsed);
@@ -117,8 +120,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         if (tracked != null && !tracked.pause()) {
             endWith(RequestLimiter.overloaded());
         }
-        CallFailure.endOnFailure(
-                call, router.schemas().check(parsed).thenAccept(this::onValidated));
+        CallFailure.endOnFailure(call, steps.check().check(parsed).thenAccept(this::onValidated));
     }
 
     private void onValidated(List<ParsedAppend> checked) {
@@ -130,7 +132,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
 
     private void submit(List<ParsedAppend> parsed) {
         AppendRouter.RoutedAppends routed =
-                router.route(parsed, access, deadlineNanos, this::drain);
+                steps.router().route(parsed, access, deadlineNanos, this::drain);
         long bytes = 0;
         for (PendingAppend append : routed.appends()) {
             bytes += append.bytes();
@@ -141,7 +143,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         pending.addAll(routed.appends());
         validating = false;
         routed.submit();
-        boolean pause = waiting >= router.callAppendsMax() || waitingBytes >= router.callBytesMax();
+        boolean pause = waiting >= steps.callAppendsMax() || waitingBytes >= steps.callBytesMax();
         if (pause) {
             if (tracked != null && !tracked.pause()) {
                 endWith(RequestLimiter.overloaded());
@@ -251,7 +253,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         if (forwarded != null) {
             for (Partition partition : forwarded) {
                 AppendResponseWriter.writeCoordinator(
-                        out, CoordinatorHint.of(partition, router.addresses()));
+                        out, CoordinatorHint.of(partition, steps.addresses()));
             }
         }
         unansweredAppends.addAndGet(-results);
@@ -265,8 +267,8 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         if (paused
                 && !cancelled
                 && !closed
-                && unansweredAppends.get() <= router.callAppendsMax() / 2
-                && unansweredBytes.get() <= router.callBytesMax() / 2) {
+                && unansweredAppends.get() <= steps.callAppendsMax() / 2
+                && unansweredBytes.get() <= steps.callBytesMax() / 2) {
             paused = false;
             if (tracked != null) {
                 tracked.resume();
@@ -283,7 +285,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
             AppendResponseWriter.writeResult(out, appended);
         } else if (append.result() != null) {
             AppendResponseWriter.writeResult(
-                    out, AppendRefusals.of(append.result(), router.addresses()));
+                    out, AppendRefusals.of(append.result(), steps.addresses()));
         }
     }
 }

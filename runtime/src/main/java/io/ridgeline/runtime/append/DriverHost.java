@@ -6,19 +6,17 @@ import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.engine.transaction.MultiKeyTransaction;
 import io.ridgeline.engine.transaction.TransactionDriver;
 import io.ridgeline.engine.transaction.TransactionResult;
+import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardInput;
 import io.ridgeline.runtime.shard.ShardLoop;
+import io.ridgeline.runtime.thread.Threads;
+import io.ridgeline.runtime.thread.TimerThread;
 import io.ridgeline.spi.PartitionId;
-import java.util.Objects;
+import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jboss.logging.Logger;
-import org.jspecify.annotations.Nullable;
 
 /// Runs the node's [TransactionDriver], one task at a time. Thread-safe.
 ///
@@ -28,17 +26,15 @@ import org.jspecify.annotations.Nullable;
 final class DriverHost implements TransactionDriver.Host {
     private static final Logger LOG = Logger.getLogger(DriverHost.class);
 
-    private final Supplier<@Nullable PartitionTable> partitions;
-    private final ScheduledThreadPoolExecutor timer =
-            new ScheduledThreadPoolExecutor(
-                    1, Thread.ofPlatform().daemon().name("ridgeline-transactions").factory());
+    private final NodeContext context;
+
+    /// Transactions in progress continue while the node stops.
+    private final TimerThread timer = Threads.timer("transactions");
+
     private final TransactionDriver driver;
 
-    /// @param partitions returns null until the node has opened its partitions
-    DriverHost(Supplier<@Nullable PartitionTable> partitions) {
-        this.partitions = partitions;
-        timer.setKeepAliveTime(1, TimeUnit.MINUTES);
-        timer.allowCoreThreadTimeOut(true);
+    DriverHost(NodeContext context) {
+        this.context = context;
         driver = new TransactionDriver(this, UUID.randomUUID().getLeastSignificantBits());
     }
 
@@ -51,13 +47,13 @@ final class DriverHost implements TransactionDriver.Host {
 
     /// During the start, this does nothing, and the lock is reported again.
     void resolve(KeyLock lock) {
-        if (partitions.get() != null) {
+        if (context.hasPartitions()) {
             schedule(0, () -> driver.resolve(lock));
         }
     }
 
     private Partition partition(String key) {
-        return Objects.requireNonNull(partitions.get()).ofKey(key);
+        return context.partitions().ofKey(key);
     }
 
     @Override
@@ -82,7 +78,7 @@ final class DriverHost implements TransactionDriver.Host {
         if (delayNanos == 0) {
             run(task);
         } else {
-            var _ = timer.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
+            timer.schedule(Duration.ofNanos(delayNanos), () -> run(task));
         }
     }
 

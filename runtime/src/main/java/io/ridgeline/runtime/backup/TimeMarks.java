@@ -9,10 +9,13 @@ import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
+import io.ridgeline.runtime.thread.NodeThreads;
+import io.ridgeline.runtime.thread.TimerThread;
 import io.ridgeline.spi.PartitionId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,17 +23,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /// Records the end of each replica on this node every few seconds, with the time, for restores to a
 /// point in time. Writes nothing while the replicas do not change. Thread-safe.
-public final class TimeMarks implements AutoCloseable {
+final class TimeMarks {
     private static final Logger LOG = Logger.getLogger(TimeMarks.class);
-    private static final long INTERVAL_SECONDS = 3;
+    private static final Duration INTERVAL = Duration.ofSeconds(3);
     private static final int FILE_BYTES = 1 << 20;
 
     /// Enough for eight days of 32 partitions that never rest.
@@ -38,9 +37,7 @@ public final class TimeMarks implements AutoCloseable {
 
     private final TimeMarkLog log;
     private final PartitionTable partitions;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("ridgeline-time-marks").factory());
+    private final TimerThread timer;
 
     // The following fields belong to the thread of the timer.
     private final Map<PartitionId, PartitionView> sampled = new HashMap<>();
@@ -50,8 +47,8 @@ public final class TimeMarks implements AutoCloseable {
 
     private boolean isFailing;
 
-    /// @param dataFolder the data folder of the node
-    public TimeMarks(Path dataFolder, PartitionTable partitions) {
+    /// Starts the work in the background.
+    TimeMarks(Path dataFolder, PartitionTable partitions, NodeThreads threads) {
         this.log =
                 new TimeMarkLog(
                         dataFolder.resolve("time-marks"),
@@ -59,12 +56,13 @@ public final class TimeMarks implements AutoCloseable {
                         FILE_BYTES,
                         FILES_MAX);
         this.partitions = partitions;
+        timer = threads.timer("time-marks");
+        timer.repeat(Duration.ZERO, INTERVAL, this::sample);
     }
 
-    /// Starts the work in the background.
-    public void start() {
-        ScheduledFuture<?> _ =
-                timer.scheduleWithFixedDelay(this::sample, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
+    /// Takes a sample, without waiting for it.
+    void sampleSoon() {
+        timer.schedule(Duration.ZERO, this::sample);
     }
 
     private void sample() {
@@ -120,7 +118,7 @@ public final class TimeMarks implements AutoCloseable {
     }
 
     /// {@return a page of marks; fails with [RefusedException] if they cannot be read}
-    public CompletableFuture<TimeMarkPage> list(ListTimeMarksRequest request) {
+    CompletableFuture<TimeMarkPage> list(ListTimeMarksRequest request) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     if (request.getPageToken() == 0) {
@@ -137,12 +135,5 @@ public final class TimeMarks implements AutoCloseable {
                     }
                 },
                 timer);
-    }
-
-    /// Takes a last sample, and stops. Does not wait, because the disk may be stalled.
-    @Override
-    public void close() {
-        timer.execute(this::sample);
-        timer.shutdown();
     }
 }

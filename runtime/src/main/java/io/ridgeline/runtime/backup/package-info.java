@@ -1,4 +1,4 @@
-/// The time marks of a node, and the requests of a restore.
+/// The calls of backups and restores, and the time marks for restores to a point in time.
 @NullMarked
 package io.ridgeline.runtime.backup;
 

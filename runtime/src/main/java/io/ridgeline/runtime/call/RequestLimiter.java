@@ -7,7 +7,6 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.runtime.memory.MemoryShare;
-import io.ridgeline.runtime.refusal.AppendRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.wire.ByteArrayMarshaller;
 import java.time.Duration;
@@ -128,7 +127,7 @@ public final class RequestLimiter extends ServerStreamTracer.Factory implements 
 
     /// {@return the refusal of requests for which there is no memory}
     public static Refusal overloaded() {
-        return AppendRefusals.overloaded("memory for requests", RETRY_AFTER_MILLIS, Map.of());
+        return Refusal.overloaded("memory for requests", RETRY_AFTER_MILLIS, Map.of());
     }
 
     /// Hides requests from calls that were refused, and releases the memory of requests that the

@@ -1,4 +1,4 @@
-/// Limits for all gRPC calls: the arrival of requests, and responses that clients have not read.
+/// The plumbing of gRPC calls: their limits, threads and flow control.
 @NullMarked
 package io.ridgeline.runtime.call;
 

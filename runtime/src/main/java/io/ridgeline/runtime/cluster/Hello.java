@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The first message on each connection between two nodes, sent again after each change.
 ///
-/// Layout, version 1, big-endian: u8 `0x52`, which no frame of the engine begins with; u8 version;
-/// string node, u64 startedAt, string client address, varint length and founding facts, varint
-/// length and record, 0 without one; varint lowest and varint highest protocol version, missing
-/// from nodes that speak only the first one; u64 latest start time of the receiver that the sender
-/// has heard of, 0 or missing if there is none; varint length and [ClusterLayout], 0 or missing if
-/// there is none; varint bits of the features that do not depend on the protocol version, missing
-/// if there are none. Anything after that is skipped.
+/// Layout, version 1, big-endian: u8 [PeerMessageType#HELLO]; u8 version; string node, u64
+/// startedAt, string client address, varint length and founding facts, varint length and record, 0
+/// without one; varint lowest and varint highest protocol version, missing from nodes that speak
+/// only the first one; u64 latest start time of the receiver that the sender has heard of, 0 or
+/// missing if there is none; varint length and [ClusterLayout], 0 or missing if there is none;
+/// varint bits of the features that do not depend on the protocol version, missing if there are
+/// none. Anything after that is skipped.
 ///
 /// This layout, up to the versions, is the same in all protocol versions. So nodes that share no
 /// version can find out and report it.
@@ -35,7 +35,6 @@ public record Hello(
         FoundingFacts founding,
         @Nullable ClusterRecord record,
         @Nullable ClusterLayout layout) {
-    private static final int KIND = 0x52;
     private static final int VERSION = 1;
 
     /// The feature of nodes that exchange users.
@@ -51,11 +50,6 @@ public record Hello(
         this(run, clientAddress, versions, founding, record, null);
     }
 
-    /// {@return whether a message is a hello, and not a frame of the engine}
-    public static boolean isHello(ByteBuffer message) {
-        return message.hasRemaining() && (message.get(message.position()) & 0xFF) == KIND;
-    }
-
     /// {@return the hello as bytes}
     public ByteBuffer encode() {
         return encode(0);
@@ -66,8 +60,7 @@ public record Hello(
     /// @param receiverStart the latest start time of the receiver that this node has heard of; 0 if
     ///   none. A node whose disk was replaced does not know it.
     public ByteBuffer encode(long receiverStart) {
-        ByteWriter out = new ByteWriter(1_024);
-        out.u8(KIND);
+        ByteWriter out = PeerMessageType.HELLO.begin(1_024);
         out.u8(VERSION);
         out.string(run.node().name());
         out.u64(run.startedAt());
@@ -174,7 +167,7 @@ public record Hello(
         ByteReader in = new ByteReader(message.slice());
         int kind = in.u8();
         int version = in.u8();
-        if (kind != KIND || version != VERSION) {
+        if (PeerMessageType.of(message) != PeerMessageType.HELLO || version != VERSION) {
             throw new MalformedDataException(
                     "hello has kind "
                             + kind

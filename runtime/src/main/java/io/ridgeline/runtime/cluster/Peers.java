@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.cluster;
 
+import io.ridgeline.runtime.thread.Threads;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.ProtocolVersions;
@@ -17,11 +18,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
@@ -37,8 +37,6 @@ public final class Peers {
     private static final Logger LOG = Logger.getLogger(Peers.class);
 
     private final ProtocolVersions ownVersions;
-    private final FoundingFacts configured;
-    private final Collection<NodeId> otherFounders;
     private final BiConsumer<NodeId, ByteBuffer> sender;
     private final SortedMap<NodeId, Hello> hellos = new TreeMap<>();
 
@@ -64,35 +62,24 @@ public final class Peers {
     private @Nullable ConfigurationException rejection;
     private Consumer<ConfigurationException> onRejected = reason -> {};
     private LongConsumer onStartHeard = startedAt -> {};
-
-    /// Has one thread at most, and only while there is work.
-    private final Executor startActions =
-            new ThreadPoolExecutor(
-                    0,
-                    1,
-                    1,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(),
-                    Thread.ofPlatform().daemon().name("ridgeline-peer-start").factory());
+    private final Executor startActions = Threads.queue("peer-start", Integer.MAX_VALUE);
 
     /// @param own the hello of this node until [#setRecord] is called
-    /// @param configured the founding facts in the configuration of this node
     /// @param sender sends to a peer if it is connected
-    public Peers(Hello own, FoundingFacts configured, BiConsumer<NodeId, ByteBuffer> sender) {
+    public Peers(Hello own, BiConsumer<NodeId, ByteBuffer> sender) {
         this.own = own;
         this.ownVersions = own.versions();
-        this.configured = configured;
+
         this.sender = sender;
-        otherFounders = others(configured.nodes());
     }
 
-    private List<NodeId> others(Collection<NodeId> nodes) {
-        return nodes.stream().filter(node -> !node.equals(own.run().node())).toList();
+    synchronized NodeId self() {
+        return own.run().node();
     }
 
     /// Replaces the members of the cluster, and forgets all nodes that are no longer members.
     public synchronized void setMembers(Collection<NodeId> members) {
-        otherMembers = others(members);
+        otherMembers = members.stream().filter(node -> !node.equals(self())).toList();
         hellos.keySet().retainAll(otherMembers);
         conflicts.keySet().retainAll(otherMembers);
         incompatibleVersions.keySet().retainAll(otherMembers);
@@ -118,19 +105,41 @@ public final class Peers {
     ///
     /// @return the latest start time of this node that any of them has heard of; 0 if none
     public synchronized long awaitLatestOwnStart(long timeoutNanos) throws InterruptedException {
-        long deadline = System.nanoTime() + timeoutNanos;
-        long left = timeoutNanos;
-        while (left > 0 && !otherMembers.stream().allMatch(this::isHeardOrRemoved)) {
-            // Rounded up, since wait(0) would wait forever.
-            wait(TimeUnit.NANOSECONDS.toMillis(left) + 1);
-            left = deadline - System.nanoTime();
-        }
+        Optional<Boolean> _ =
+                await(
+                        timeoutNanos,
+                        _ ->
+                                Optional.of(true)
+                                        .filter(_ ->
+                                                otherMembers.stream()
+                                                        .allMatch(node ->
+                                                                hellos.containsKey(node)
+                                                                        || isRemoved(node))));
         return latestOwnStart;
     }
 
-    private boolean isHeardOrRemoved(NodeId node) {
+    /// Waits until the hellos allow a decision. They do not change while it is made.
+    ///
+    /// @return empty after the timeout
+    synchronized <T> Optional<T> await(
+            long timeoutNanos, Function<Collection<Hello>, Optional<T>> decision)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + timeoutNanos;
+        while (true) {
+            Optional<T> made = decision.apply(hellos.values());
+            long left = deadline - System.nanoTime();
+            if (made.isPresent() || left <= 0) {
+                return made;
+            }
+            // Rounded up, since wait(0) would wait forever.
+            wait(TimeUnit.NANOSECONDS.toMillis(left) + 1);
+        }
+    }
+
+    /// {@return whether the layout of this node has removed a node from the cluster}
+    public synchronized boolean isRemoved(NodeId node) {
         ClusterLayout layout = own.layout();
-        return hellos.containsKey(node) || (layout != null && layout.removed().contains(node));
+        return layout != null && layout.removed().contains(node);
     }
 
     /// Replaces the layout of this node, which must be saved, and sends it to all members.
@@ -371,107 +380,10 @@ public final class Peers {
                 : List.of();
     }
 
-    /// Waits for the record of a peer, or until this node must found the cluster.
-    ///
-    /// The first founder by name founds the cluster, once all other founders have said in this run
-    /// that they have no record. So exactly one node chooses the id of the cluster.
-    ///
-    /// @param reportNanos how often to log which nodes are missing
-    /// @param onWaiting called after each such line with the time since the start of the wait, in
-    ///   nanoseconds
-    /// @return a peer with its record; empty if this node must found the cluster
-    /// @throws ConfigurationException if the configuration contradicts a record, or most members
-    public Optional<Hello> awaitRecord(long reportNanos, LongConsumer onWaiting)
-            throws InterruptedException {
-        long startNanos = System.nanoTime();
-        while (true) {
-            Optional<Optional<Hello>> known = awaitRecord(System.nanoTime() + reportNanos);
-            if (known.isPresent()) {
-                return known.get();
-            }
-            if (!configured.mayFound()) {
-                LOG.info(
-                        "waiting for a node of an existing cluster, since this node may not found one;"
-                                + " check that the others run and know this node");
-                continue;
-            }
-            LOG.infof(
-                    "waiting for %s to found the cluster; for the first start, all founders must run"
-                            + " and reach each other",
-                    missingFounders());
-            onWaiting.accept(System.nanoTime() - startNanos);
-        }
-    }
-
-    /// @return empty if the deadline came first
-    private synchronized Optional<Optional<Hello>> awaitRecord(long deadlineNanos)
-            throws InterruptedException {
-        while (true) {
-            for (Hello hello : hellos.values()) {
-                ClusterRecord record = hello.record();
-                if (record != null) {
-                    requireFits(hello, record);
-                    return Optional.of(Optional.of(hello));
-                }
-            }
-            requireNotRejected();
-            if (configured.mayFound() && otherFounders.stream().allMatch(this::isReadyToFound)) {
-                requireMajorityAgrees();
-                if (isFirstFounder()) {
-                    return Optional.of(Optional.empty());
-                }
-            }
-            long left = deadlineNanos - System.nanoTime();
-            if (left <= 0) {
-                return Optional.empty();
-            }
-            // Rounded up, since wait(0) would wait forever.
-            wait(TimeUnit.NANOSECONDS.toMillis(left) + 1);
-        }
-    }
-
-    private boolean isReadyToFound(NodeId node) {
-        Hello hello = hellos.get(node);
-        return hello != null && hello.founding().mayFound();
-    }
-
-    private boolean isFirstFounder() {
-        return own.run().node().equals(configured.nodes().getFirst());
-    }
-
-    private synchronized String missingFounders() {
-        List<NodeId> missing =
-                otherFounders.stream().filter(each -> !isReadyToFound(each)).toList();
-        return missing.isEmpty()
-                ? "node " + configured.nodes().getFirst()
-                : "nodes " + missing.stream().map(NodeId::name).collect(Collectors.joining(", "));
-    }
-
     /// Founding is final, so half of the members disagreeing is enough to refuse it.
-    private void requireMajorityAgrees() {
+    synchronized void requireMajorityAgrees() {
         if (conflictingNodes() * 2 >= otherMembers.size() + 1 && !otherMembers.isEmpty()) {
             throw rejection();
-        }
-    }
-
-    private void requireFits(Hello hello, ClusterRecord record) {
-        List<FactMismatch> mismatches =
-                record.founding().contradictedBy(configured.given(hello.layout()));
-        if (!mismatches.isEmpty()) {
-            FactMismatch first = mismatches.getFirst();
-            throw new ConfigurationException(
-                    "ridgeline."
-                            + first.fact()
-                            + " = \""
-                            + first.here()
-                            + "\": expected "
-                            + first.there()
-                            + ", with which the cluster of node "
-                            + hello.run().node()
-                            + " was founded"
-                            + (mismatches.size() == 1
-                                    ? ""
-                                    : " (all differences: " + FactMismatch.text(mismatches) + ")"));
         }
     }
 

@@ -5,7 +5,7 @@ import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.MoveReplica;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.cluster.FoundingMember;
-import io.ridgeline.runtime.refusal.ReadRefusals;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.NodeId;
@@ -123,7 +123,7 @@ final class LayoutPlanner {
         PartitionId partition = new PartitionId(move.getPartition());
         List<NodeId> nodes = layout.nodesOf(partition);
         if (nodes.isEmpty()) {
-            throw new RefusedException(ReadRefusals.unknown(partition));
+            throw new RefusedException(PartitionRefusals.unknown(partition));
         } else if (layout.isParent(partition)) {
             throw refused(
                     "partition %s stays on the nodes of its children %s; move those"

@@ -12,24 +12,23 @@ import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.cluster.ClusterRecord;
 import io.ridgeline.runtime.cluster.Peers;
 import io.ridgeline.runtime.config.RidgelineConfig;
+import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.ShardLoop;
+import io.ridgeline.runtime.thread.TimerThread;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.topology.Member;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +37,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A newer layout comes from the system partition or from the hello of another node. It is saved,
 /// then passed to the shards, then sent to all other nodes (L2).
-public final class LayoutService implements AutoCloseable {
+public final class LayoutService {
     private static final Logger LOG = Logger.getLogger(LayoutService.class);
-    private static final long ADOPT_INTERVAL_MILLIS = 200;
-    private static final long MAINTAIN_INTERVAL_MILLIS = 1_000;
+    private static final Duration ADOPT_INTERVAL = Duration.ofMillis(200);
+    private static final Duration MAINTAIN_INTERVAL = Duration.ofSeconds(1);
 
     private final NodeId self;
     private final RidgelineConfig config;
@@ -53,9 +52,7 @@ public final class LayoutService implements AutoCloseable {
     private final Partition system;
     private final ReplicaSurvey survey;
     private final LayoutStream stream;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("ridgeline-layout").factory());
+    private final TimerThread timer;
     private volatile ClusterLayout current;
 
     /// Guarded by this.
@@ -71,6 +68,7 @@ public final class LayoutService implements AutoCloseable {
     /// @param connected the members that this node is connected to, and itself
     /// @param system the system partition
     public LayoutService(
+            NodeContext context,
             RidgelineConfig config,
             ClusterRecord record,
             ClusterLayout initial,
@@ -80,7 +78,7 @@ public final class LayoutService implements AutoCloseable {
             List<ShardLoop> loops,
             Partition system,
             ReplicaSurvey survey) {
-        this.self = new NodeId(config.node());
+        this.self = context.self();
         this.config = config;
         this.record = record;
         this.current = initial;
@@ -90,24 +88,23 @@ public final class LayoutService implements AutoCloseable {
         this.loops = List.copyOf(loops);
         this.system = system;
         this.survey = survey;
-        stream = new LayoutStream(system, peers::clientAddress);
+        stream = new LayoutStream(context, system);
+        timer = context.threads().timer("layout");
         autoBalancer = new AutoBalancer(config.replaceAfter());
     }
 
     /// Starts the work in the background.
     public void start() {
-        repeat(this::adoptNewest, ADOPT_INTERVAL_MILLIS);
-        repeat(this::foundSystemPartition, ADOPT_INTERVAL_MILLIS);
-        repeat(this::maintain, MAINTAIN_INTERVAL_MILLIS);
+        repeat(this::adoptNewest, ADOPT_INTERVAL);
+        repeat(this::foundSystemPartition, ADOPT_INTERVAL);
+        repeat(this::maintain, MAINTAIN_INTERVAL);
         if (config.balance().equals("auto")) {
-            repeat(this::balance, MAINTAIN_INTERVAL_MILLIS);
+            repeat(this::balance, MAINTAIN_INTERVAL);
         }
     }
 
-    private void repeat(Runnable task, long millis) {
-        ScheduledFuture<?> _ =
-                timer.scheduleWithFixedDelay(
-                        () -> run(task), millis, millis, TimeUnit.MILLISECONDS);
+    private void repeat(Runnable task, Duration interval) {
+        timer.repeat(interval, interval, () -> run(task));
     }
 
     private void run(Runnable task) {
@@ -115,7 +112,7 @@ public final class LayoutService implements AutoCloseable {
             task.run();
         } catch (RuntimeException e) {
             String failure = String.valueOf(e.getMessage());
-            if (timer.isShutdown() || failure.equals(lastFailure)) {
+            if (timer.isStopped() || failure.equals(lastFailure)) {
                 return;
             }
             lastFailure = failure;
@@ -125,11 +122,6 @@ public final class LayoutService implements AutoCloseable {
                 LOG.error("internal error while updating the layout; please report it", e);
             }
         }
-    }
-
-    /// {@return the newest layout that this node knows}
-    public ClusterLayout current() {
-        return current;
     }
 
     /// {@return the connected members that support layouts, this node included}
@@ -349,11 +341,5 @@ public final class LayoutService implements AutoCloseable {
                             ErrorCode.NOT_READY,
                             "the system partition is being opened; try again"));
         }
-    }
-
-    /// Stops the work in the background. Does not interrupt it, which would close files.
-    @Override
-    public void close() {
-        timer.shutdown();
     }
 }

@@ -1,33 +1,26 @@
 package io.ridgeline.runtime.layout;
 
-import io.ridgeline.engine.request.AppendResult;
-import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.request.StreamCondition;
+import io.ridgeline.runtime.append.InternalAppend;
 import io.ridgeline.runtime.cluster.ClusterLayout;
-import io.ridgeline.runtime.refusal.AppendRefusals;
-import io.ridgeline.runtime.refusal.CommandRefusals;
-import io.ridgeline.runtime.refusal.ReadRefusals;
+import io.ridgeline.runtime.command.CommandRefusals;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.event.Events;
-import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.StreamKey;
-import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
-import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /// The stream `$layout` in the system partition, which orders the changes of the layout. All
 /// methods block.
@@ -37,7 +30,7 @@ final class LayoutStream {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Partition partition;
-    private final Function<NodeId, String> addresses;
+    private final NodeContext context;
 
     /// The end of the stream. After a recovery, its version is unrelated to that of the layout.
     ///
@@ -45,10 +38,9 @@ final class LayoutStream {
     /// @param layout empty if there is no event, or if the last one was lost
     record Tail(Expectation unchanged, Optional<ClusterLayout> layout) {}
 
-    /// @param addresses the address at which clients reach a node, as host:port; empty if unknown
-    LayoutStream(Partition partition, Function<NodeId, String> addresses) {
+    LayoutStream(NodeContext context, Partition partition) {
         this.partition = partition;
-        this.addresses = addresses;
+        this.context = context;
     }
 
     /// {@return the end of the stream in the replica on this node}
@@ -75,7 +67,8 @@ final class LayoutStream {
     Tail readLatest() {
         if (!partition.isLocal()) {
             throw new RefusedException(
-                    ReadRefusals.notReplica(partition.id(), partition.replicas(), addresses));
+                    PartitionRefusals.notReplica(
+                            partition.id(), partition.replicas(), context.addresses()));
         }
         CompletableFuture<ReadIndexResult> answer = new CompletableFuture<>();
         partition
@@ -92,7 +85,7 @@ final class LayoutStream {
         if (result instanceof ReadIndexResult.Ready ready) {
             return read(ready.watermark().index());
         }
-        Refusal refusal = ReadRefusals.of(result, addresses);
+        Refusal refusal = ReadRefusals.of(result, context.addresses());
         throw new RefusedException(
                 new Refusal(
                         refusal.code(),
@@ -109,41 +102,14 @@ final class LayoutStream {
     /// @return false if another one was appended after the given end
     /// @throws RefusedException if it fails, or if its outcome is unknown
     boolean append(ClusterLayout layout, Tail after) {
-        NewEvent event =
-                new NewEvent(
-                        UUID.randomUUID(),
-                        NAME,
-                        NAME,
-                        "application/octet-stream",
-                        TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
-                        0,
-                        List.of(),
-                        ByteBuffer.allocate(0),
-                        layout.encode());
-        Transaction transaction = Transaction.of(NAME, List.of(event));
-        CompletableFuture<AppendResult> answer = new CompletableFuture<>();
-        partition
-                .loop()
-                .submit((shard, now) ->
-                        shard.onExecute(
-                                new ExecuteTransaction(
-                                        partition.id(),
-                                        transaction,
-                                        List.of(new StreamCondition(KEY, after.unchanged())),
-                                        now + TIMEOUT_NANOS,
-                                        0,
-                                        List.of(),
-                                        answer::complete),
-                                now));
-        AppendResult result = await(answer);
-        if (result instanceof AppendResult.Appended
-                || result instanceof AppendResult.VersionConflict) {
-            return result instanceof AppendResult.Appended;
-        }
-        throw new RefusedException(
-                result instanceof AppendResult.Indeterminate
-                        ? CommandRefusals.timedOut(partition.id())
-                        : AppendRefusals.of(result, addresses));
+        return InternalAppend.append(
+                context,
+                partition,
+                new StreamCondition(KEY, after.unchanged()),
+                NAME,
+                "application/octet-stream",
+                layout.encode(),
+                CommandRefusals.timedOut(partition.id()));
     }
 
     /// The engine answers by the deadline, unless its disk is stalled.

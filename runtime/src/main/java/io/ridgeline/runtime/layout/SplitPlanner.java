@@ -9,7 +9,7 @@ import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.lineage.SlotSet;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.cluster.ClusterRecord;
-import io.ridgeline.runtime.refusal.ReadRefusals;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.NodeId;
@@ -83,7 +83,7 @@ final class SplitPlanner {
         if (partition.isSystem()) {
             throw refused("the system partition cannot be split or merged");
         } else if (layout.nodesOf(partition).isEmpty()) {
-            throw new RefusedException(ReadRefusals.unknown(partition));
+            throw new RefusedException(PartitionRefusals.unknown(partition));
         }
         return partition;
     }

@@ -1,31 +1,52 @@
 package io.ridgeline.runtime.node;
 
 import io.ridgeline.runtime.access.AccessControl;
-import io.ridgeline.runtime.append.AppendRouter;
+import io.ridgeline.runtime.access.DelegatedLogins;
+import io.ridgeline.runtime.access.users.UserCommands;
+import io.ridgeline.runtime.access.users.UserReplica;
+import io.ridgeline.runtime.append.AppendService;
+import io.ridgeline.runtime.backup.BackupCalls;
 import io.ridgeline.runtime.call.UnreadResponses;
+import io.ridgeline.runtime.command.OperatorCommands;
+import io.ridgeline.runtime.command.ShardCommands;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.config.RidgelineConfig;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.context.RunningNode;
+import io.ridgeline.runtime.layout.LayoutCalls;
 import io.ridgeline.runtime.memory.MemoryBudget;
+import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.memory.MemoryUse;
+import io.ridgeline.runtime.monitoring.MonitoredNode;
 import io.ridgeline.runtime.provider.ProviderException;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSettings;
+import io.ridgeline.runtime.refusal.Addresses;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.remote.RemoteSettings;
+import io.ridgeline.runtime.repair.RepairCalls;
+import io.ridgeline.runtime.repair.Scrubber;
 import io.ridgeline.runtime.schema.SchemaRegistry;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoopListener;
-import io.ridgeline.runtime.users.UserReplica;
-import io.ridgeline.runtime.verify.Scrubber;
-import io.ridgeline.runtime.wire.AppendLimits;
+import io.ridgeline.runtime.subscribe.SubscribeService;
+import io.ridgeline.runtime.thread.Threads;
 import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.storage.EventStorageProvider;
+import io.ridgeline.spi.topology.Member;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -45,20 +66,29 @@ public final class Node {
     /// and the coordinator may need that node.
     private static final long COORDINATOR_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(10);
+
+    private final NodeContext context;
     private final NodeConfiguration configuration;
+    private final AccessControl access;
     private final ShardLoopListener listener;
     private final MemoryBudget memory;
     private final UnreadResponses unreadResponses;
     private final RemoteNodes remoteNodes;
-    private final AppendRouter appends;
+    private final AppendService appends;
     private final ReadService reads;
+    private final SubscribeService subscriptions;
+    private final OperatorCommands commands;
+    private final RepairCalls repairs;
+    private final LayoutCalls layouts;
+    private final BackupCalls backups;
     private final Scrubber scrubber;
     private final SchemaRegistry schemas;
     private final UserReplica users;
     private volatile @Nullable RunningNode running;
+    private volatile @Nullable DelegatedLogins delegatedLogins;
     private volatile boolean hasBeenReady;
     private long startedNanos;
-    private volatile boolean stopping;
     private volatile boolean failed;
 
     /// Set when the record of the cluster takes long to arrive. The start then continues in the
@@ -83,34 +113,41 @@ public final class Node {
             ShardLoopListener listener,
             AccessControl access,
             MemoryBudget memory) {
-        users = new UserReplica(configuration.node(), access);
+        context =
+                new NodeContext(
+                        configuration.node(), this::partitions, new Addresses(this::clientAddress));
+        users = new UserReplica(context, access);
+        this.access = access;
         this.configuration = configuration;
         this.listener = listener;
         this.memory = memory;
         unreadResponses = new UnreadResponses(memory.share(MemoryUse.RESPONSES));
         RidgelineConfig values = configuration.values();
-        RidgelineConfig.Limits limits = values.limits();
+
         scrubber = new Scrubber(values.scrub().rate().asLongValue(), values.scrub().pause());
         remoteNodes = new RemoteNodes(RemoteSettings.of(values.faultTolerance()));
-        schemas = new SchemaRegistry(values.schema().validation(), memory.share(MemoryUse.APPENDS));
+        reads =
+                new ReadService(
+                        context,
+                        ReadSettings.of(values, Runtime.getRuntime().availableProcessors()),
+                        remoteNodes,
+                        unreadResponses);
+        subscriptions = new SubscribeService(context, reads, unreadResponses);
+        MemoryShare appendMemory = memory.share(MemoryUse.APPENDS);
+        schemas = new SchemaRegistry(context, reads, values.schema().validation(), appendMemory);
         appends =
-                new AppendRouter(
-                        this::partitions,
-                        AppendLimits.of(values),
-                        this::clientAddress,
+                new AppendService(
+                        context,
+                        values,
                         remoteNodes,
                         unreadResponses,
                         schemas.validator(),
-                        memory.share(MemoryUse.APPENDS),
-                        limits.callAppends(),
-                        limits.callBytes().asLongValue());
-        reads =
-                new ReadService(
-                        this::partitions,
-                        ReadSettings.of(values, Runtime.getRuntime().availableProcessors()),
-                        this::clientAddress,
-                        remoteNodes,
-                        unreadResponses);
+                        appendMemory);
+        ShardCommands shardCommands = new ShardCommands(context, COMMAND_TIMEOUT);
+        commands = new OperatorCommands(context, shardCommands, this::protocolVersions);
+        repairs = new RepairCalls(shardCommands);
+        layouts = new LayoutCalls(context);
+        backups = new BackupCalls(context, reads, shardCommands);
     }
 
     private @Nullable PartitionTable partitions() {
@@ -118,14 +155,23 @@ public final class Node {
         return now == null ? null : now.partitions();
     }
 
-    private void addPartition(Partition partition) {
-        reads.addPartition(partition);
-        appends.addPartition(partition);
-    }
-
     private String clientAddress(NodeId node) {
         RunningNode now = running;
         return now == null ? "" : now.clientAddress(node);
+    }
+
+    private Optional<ProtocolVersions> protocolVersions(NodeId node) {
+        return Optional.ofNullable(running).flatMap(now -> now.protocolVersions(node));
+    }
+
+    private void addPartition(Partition partition) {
+        subscriptions.open().addPartition(partition);
+        appends.addPartition(partition);
+    }
+
+    /// {@return the context of the features}
+    public NodeContext context() {
+        return context;
     }
 
     /// {@return the state of the started node; null until it has opened its partitions}
@@ -144,13 +190,76 @@ public final class Node {
     }
 
     /// {@return the entry point for appends}
-    public AppendRouter appends() {
+    public AppendService appends() {
         return appends;
     }
 
-    /// {@return the entry point for reads and subscriptions}
+    /// {@return the entry point for reads}
     public ReadService reads() {
         return reads;
+    }
+
+    /// {@return the entry point for subscriptions}
+    public SubscribeService subscriptions() {
+        return subscriptions;
+    }
+
+    /// {@return the calls about coordinators, quorums and upgrades}
+    public OperatorCommands commands() {
+        return commands;
+    }
+
+    /// {@return the calls that repair replicas}
+    public RepairCalls repairs() {
+        return repairs;
+    }
+
+    /// {@return the calls about the layout}
+    public LayoutCalls layouts() {
+        return layouts;
+    }
+
+    /// {@return the calls of backups and restores}
+    public BackupCalls backups() {
+        return backups;
+    }
+
+    /// {@return the parts of this node that are monitored}
+    public MonitoredNode monitored() {
+        return new MonitoredNode(
+                context,
+                configuration,
+                this::running,
+                this::isReady,
+                memory,
+                remoteNodes,
+                appends,
+                subscriptions.open(),
+                schemas.validator());
+    }
+
+    /// {@return the tokens with which members vouch for client certificates; empty during the
+    /// start}
+    public Optional<DelegatedLogins> delegatedLogins() {
+        return Optional.ofNullable(delegatedLogins);
+    }
+
+    /// {@return the commands about users, for the present members}
+    ///
+    /// @throws RefusedException while the node starts or stops
+    public UserCommands userCommands() {
+        RunningNode now = running;
+        if (now == null) {
+            throw new RefusedException(Refusal.starting());
+        }
+        context.requireNotStopping();
+        List<NodeId> members = now.members().stream().map(Member::node).toList();
+        return new UserCommands(
+                context.self(),
+                access,
+                users,
+                members,
+                members.stream().filter(now::isConnected).toList());
     }
 
     /// {@return the users that commands manage}
@@ -161,11 +270,6 @@ public final class Node {
     /// {@return the schema registry}
     public SchemaRegistry schemas() {
         return schemas;
-    }
-
-    /// {@return the other nodes that requests were sent to}
-    public RemoteNodes remoteNodes() {
-        return remoteNodes;
     }
 
     /// {@return the configuration}
@@ -180,7 +284,7 @@ public final class Node {
     /// It then stays true until the node stops, even during a failover, when clients would not be
     /// served sooner elsewhere.
     public boolean isReady() {
-        if (stopping || failed) {
+        if (isStopping() || failed) {
             return false;
         }
         if (!hasBeenReady) {
@@ -207,7 +311,7 @@ public final class Node {
 
     /// {@return whether [#stop] was called}
     public boolean isStopping() {
-        return stopping;
+        return context.isStopping();
     }
 
     /// {@return whether all loops work; if not, only a restart helps}
@@ -267,7 +371,9 @@ public final class Node {
                         .create(EventStorageProvider::create);
         marker.write();
         CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
-        starter = Thread.ofPlatform().name("ridgeline-start").start(() -> start(storage, started));
+        Thread thread = Threads.unstarted("start", () -> start(storage, started));
+        thread.start();
+        starter = thread;
         try {
             started.join();
         } catch (CompletionException e) {
@@ -311,16 +417,27 @@ public final class Node {
     private void start(EventStorage storage, Consumer<Boolean> onWaitingForFounders) {
         long startNanos = System.nanoTime();
         users.load(storage);
-        RunningNode started =
-                new NodeStartup(configuration, listener, this::addPartition, storage, users, memory)
+        NodeStartup.Started result =
+                new NodeStartup(
+                                context,
+                                configuration,
+                                listener,
+                                this::addPartition,
+                                storage,
+                                users,
+                                memory)
                         .start(onWaitingForFounders);
-        schemas.start(
-                configuration.node(),
-                started::partitions,
-                reads,
-                started::sendBulk,
-                this::clientAddress);
-        started.onSchemaMessage(schemas::onMessage);
+        RunningNode started = result.node();
+        layouts.start(result.layouts());
+        backups.start(configuration.dataFolder(), started.partitions());
+        delegatedLogins =
+                new DelegatedLogins(
+                        started.clusterId(),
+                        result.credentials().orElse(null),
+                        identity ->
+                                started.members().stream()
+                                        .anyMatch(each -> each.identity().equals(identity)),
+                        InstantSource.system());
         startedNanos = System.nanoTime();
         Consumer<RuntimeException> action;
         synchronized (this) {
@@ -328,7 +445,9 @@ public final class Node {
             action = onFailure;
         }
         started.onRejected(action::accept);
-        scrubber.start(started.loops(), started.partitions()::allIncludingSystem);
+        schemas.start();
+        scrubber.start(
+                context.threads(), started.loops(), started.partitions()::allIncludingSystem);
         LOG.infof(
                 "node %s of cluster %s: %d partitions in %d buckets recovered in %d ms",
                 started.self().node(),
@@ -341,23 +460,24 @@ public final class Node {
     /// Finishes the writes in progress within the configured grace period, makes them durable, and
     /// closes everything. Idempotent.
     public void stop() {
-        if (stopping) {
+        if (isStopping()) {
             return;
         }
-        stopping = true;
+        context.markStopping();
         scrubber.stop();
-        schemas.close();
+        backups.stop();
+        context.threads().stopTimers();
         users.close();
-        appends.stop();
         reads.stop();
+        subscriptions.open().stop();
         interruptStart();
         RunningNode now = running;
         if (now == null) {
-            reads.close();
+            context.threads().stopPools();
             return;
         }
         boolean ended = now.stopLoops(configuration.values().stopGrace());
-        reads.close();
+        context.threads().stopPools();
         now.close();
         LOG.infof(
                 ended

@@ -3,15 +3,19 @@ package io.ridgeline.runtime.node;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.engine.shard.Shard;
-import io.ridgeline.runtime.backup.TimeMarks;
-import io.ridgeline.runtime.cluster.ClockOffsets;
+import io.ridgeline.runtime.access.users.UserReplica;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.cluster.ClusterRecord;
+import io.ridgeline.runtime.cluster.Founding;
 import io.ridgeline.runtime.cluster.FoundingFacts;
 import io.ridgeline.runtime.cluster.Hello;
 import io.ridgeline.runtime.cluster.Peers;
+import io.ridgeline.runtime.cluster.PersistentNodeState;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.config.RidgelineConfig;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.context.PeerMessages;
+import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.layout.LayoutService;
 import io.ridgeline.runtime.layout.LayoutStore;
 import io.ridgeline.runtime.layout.ReplicaSurvey;
@@ -23,7 +27,7 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.runtime.shard.ShardLoopListener;
-import io.ridgeline.runtime.users.UserReplica;
+import io.ridgeline.runtime.thread.Threads;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -38,10 +42,8 @@ import io.ridgeline.spi.topology.Member;
 import io.ridgeline.spi.topology.Topology;
 import io.ridgeline.spi.topology.TopologyProvider;
 import io.ridgeline.spi.transport.Credentials;
-import io.ridgeline.spi.transport.Lane;
 import io.ridgeline.spi.transport.Transport;
 import io.ridgeline.spi.transport.TransportProvider;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -72,6 +74,7 @@ final class NodeStartup {
     /// How long a node with an empty disk waits for the other nodes to tell it its latest start.
     private static final long LATEST_START_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private final NodeContext context;
     private final NodeConfiguration configuration;
     private final ShardLoopListener listener;
     private final Consumer<Partition> onOpened;
@@ -86,12 +89,14 @@ final class NodeStartup {
 
     /// @param onOpened called for each partition of clients, before its loop serves it
     NodeStartup(
+            NodeContext context,
             NodeConfiguration configuration,
             ShardLoopListener listener,
             Consumer<Partition> onOpened,
             EventStorage storage,
             UserReplica users,
             MemoryBudget memory) {
+        this.context = context;
         this.users = users;
         this.configuration = configuration;
         this.listener = listener;
@@ -110,15 +115,14 @@ final class NodeStartup {
                 interruptedBySignals(() ->
                         configuration
                                 .provider(ProviderKind.TOPOLOGY, TopologyProvider.class)
-                                .call((provider, context) ->
+                                .call((provider, plugin) ->
                                         provider.create(
-                                                context,
+                                                plugin,
                                                 configuration.values().cluster(),
                                                 Protocol.VERSIONS,
                                                 credentials)));
         try {
-            transport =
-                    transports.create((provider, context) -> provider.create(context, topology));
+            transport = transports.create((provider, plugin) -> provider.create(plugin, topology));
         } catch (RuntimeException e) {
             topology.close();
             throw e;
@@ -128,7 +132,7 @@ final class NodeStartup {
     /// Runs a task that waits for other nodes, perhaps forever, and interrupts it if the process
     /// receives a signal. The hook that stops a running node does not exist yet.
     private static <T> T interruptedBySignals(Supplier<T> task) {
-        Thread interrupter = new Thread(Thread.currentThread()::interrupt, "stop-waiting");
+        Thread interrupter = Threads.unstarted("stop-waiting", Thread.currentThread()::interrupt);
         Runtime.getRuntime().addShutdownHook(interrupter);
         try {
             return task.get();
@@ -141,12 +145,17 @@ final class NodeStartup {
         }
     }
 
+    /// The results of a start.
+    ///
+    /// @param layouts not started yet
+    record Started(RunningNode node, LayoutService layouts, Optional<Credentials> credentials) {}
+
     /// Blocks until the node runs.
     ///
     /// @param onWaitingForFounders called if the other founders take long, with whether they may
     ///   not be running yet
     /// @throws ConfigurationException if the user must change the configuration
-    RunningNode start(Consumer<Boolean> onWaitingForFounders) {
+    Started start(Consumer<Boolean> onWaitingForFounders) {
         try {
             return startNode(onWaitingForFounders);
         } catch (RuntimeException e) {
@@ -156,7 +165,7 @@ final class NodeStartup {
         }
     }
 
-    private RunningNode startNode(Consumer<Boolean> onWaitingForFounders) {
+    private Started startNode(Consumer<Boolean> onWaitingForFounders) {
         requireTransactionsFitMessages();
         FoundingFacts configured = foundingFacts(configuration.values(), topology.view());
         PersistentNodeState state = new PersistentNodeState(storage, configuration.dataFolder());
@@ -171,18 +180,16 @@ final class NodeStartup {
                         recorded.map(ClusterRecord::founding).orElse(configured),
                         recorded.orElse(null),
                         saved);
-        Peers peers = new Peers(hello, configured, this::sendNow);
+        PeerMessages messages = context.peerMessages();
+        messages.attach(transport);
+        Peers peers = new Peers(hello, messages::send);
         topology.onChange(_ -> updateMembers(peers));
         updateMembers(peers);
         peers.onStartHeard(state::onStartHeard);
         PeerMessageDispatcher dispatcher =
                 new PeerMessageDispatcher(
-                        peers,
-                        new ClockOffsets(this::sendNow, System::currentTimeMillis),
-                        users,
-                        memory.share(MemoryUse.PEER_MESSAGES));
-        users.start(
-                this::sendNow, () -> topology.view().members().stream().map(Member::node).toList());
+                        peers, messages, users, memory.share(MemoryUse.PEER_MESSAGES));
+        users.start(() -> topology.view().members().stream().map(Member::node).toList());
         transport.start(dispatcher);
         ClusterRecord record =
                 recorded.orElseGet(() ->
@@ -197,50 +204,39 @@ final class NodeStartup {
                         .orElse(saved == null ? ClusterLayout.founding(record) : saved);
         List<ShardLoop> loops = new ArrayList<>();
         PartitionTable opened = openPartitions(self, record, layout, loops);
-        ReplicaSurvey survey = new ReplicaSurvey(self.node(), loops, opened, this::sendNow);
-        dispatcher.attach(loops, opened, survey);
+        ReplicaSurvey survey = new ReplicaSurvey(context, loops, opened);
+        dispatcher.attach(loops, opened);
         loops.forEach(ShardLoop::start);
         loops.forEach(ShardLoop::awaitStart);
+        RunningNode running =
+                new RunningNode(
+                        self,
+                        storage,
+                        topology,
+                        transport,
+                        peers,
+                        dispatcher::connected,
+                        loops,
+                        opened);
         LayoutService layoutService =
                 new LayoutService(
+                        context,
                         configuration.values(),
                         record,
                         layout,
                         layouts,
                         peers,
-                        () -> connectedMembers(dispatcher),
+                        running::reachableMembers,
                         loops,
                         Objects.requireNonNull(opened.getIncludingSystem(ClusterLayout.SYSTEM)),
                         survey);
-        layoutService.start();
-        TimeMarks timeMarks = new TimeMarks(configuration.dataFolder(), opened);
-        timeMarks.start();
-        return new RunningNode(
-                self,
-                storage,
-                topology,
-                transport,
-                credentials,
-                peers,
-                dispatcher,
-                loops,
-                opened,
-                layoutService,
-                timeMarks);
+        return new Started(running, layoutService, credentials);
     }
 
     private ClusterLayout adopt(ClusterLayout layout, Peers peers) {
         layouts.save(layout);
         peers.setLayout(layout);
         return layout;
-    }
-
-    private List<Member> connectedMembers(PeerMessageDispatcher dispatcher) {
-        List<NodeId> connected = dispatcher.connected();
-        ClusterView view = topology.view();
-        return view.members().stream()
-                .filter(each -> each.node().equals(view.self()) || connected.contains(each.node()))
-                .toList();
     }
 
     /// A transaction that one node accepts must fit in a message to the others.
@@ -296,12 +292,6 @@ final class NodeStartup {
         return values.found() ? facts : facts.withoutMembers();
     }
 
-    private boolean sendNow(NodeId to, ByteBuffer message) {
-        boolean accepted = transport.send(to, Lane.CONTROL, message);
-        transport.flush();
-        return accepted;
-    }
-
     /// Takes the record of the cluster from a peer, or founds the cluster.
     ///
     /// The record is saved before it is sent to other nodes, so that this node never gives the
@@ -314,18 +304,19 @@ final class NodeStartup {
         ClusterRecord record;
         try {
             Optional<Hello> peer =
-                    peers.awaitRecord(
-                            FOUNDERS_REPORT_NANOS,
-                            waitedNanos -> {
-                                if (waitedNanos >= FOUNDERS_WAIT_NANOS) {
-                                    boolean knowsOthers = knowsOthers();
-                                    if (knowsOthers) {
-                                        LOG.warn(
-                                                "other nodes are known, but have not admitted this one, so it is not ready; check that they reach its cluster port and, if it has lost its identity, see docs/operating/cluster.md#changing-the-members-with-gossip");
-                                    }
-                                    onWaitingForFounders.accept(!knowsOthers);
-                                }
-                            });
+                    new Founding(peers, configured)
+                            .awaitRecord(
+                                    FOUNDERS_REPORT_NANOS,
+                                    waitedNanos -> {
+                                        if (waitedNanos >= FOUNDERS_WAIT_NANOS) {
+                                            boolean knowsOthers = knowsOthers();
+                                            if (knowsOthers) {
+                                                LOG.warn(
+                                                        "other nodes are known, but have not admitted this one, so it is not ready; check that they reach its cluster port and, if it has lost its identity, see docs/operating/cluster.md#changing-the-members-with-gossip");
+                                            }
+                                            onWaitingForFounders.accept(!knowsOthers);
+                                        }
+                                    });
             if (peer.isPresent() && peer.get().record() != null) {
                 record = peer.get().record();
                 // Saved before the record, with which alone this node could begin a second log.

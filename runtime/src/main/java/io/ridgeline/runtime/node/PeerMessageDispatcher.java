@@ -2,18 +2,17 @@ package io.ridgeline.runtime.node;
 
 import io.ridgeline.engine.message.FrameReader;
 import io.ridgeline.engine.shard.Shard;
-import io.ridgeline.runtime.cluster.ClockOffsets;
+import io.ridgeline.runtime.access.users.UserReplica;
 import io.ridgeline.runtime.cluster.Hello;
+import io.ridgeline.runtime.cluster.PeerMessageType;
 import io.ridgeline.runtime.cluster.Peers;
-import io.ridgeline.runtime.layout.ReplicaSurvey;
+import io.ridgeline.runtime.context.PeerMessages;
 import io.ridgeline.runtime.memory.MemoryShare;
-import io.ridgeline.runtime.schema.SchemaRegistry;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardInput;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.runtime.trace.TracedWrite;
-import io.ridgeline.runtime.users.UserReplica;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.transport.Lane;
@@ -22,16 +21,13 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import org.jboss.logging.Logger;
-import org.jspecify.annotations.Nullable;
 
 /// Passes messages of other nodes to their receivers: frames of the engine to the shard of the same
-/// bucket, and greetings to [Peers].
+/// bucket, greetings to [Peers], and the rest to the features.
 ///
 /// Drops messages if their memory is exhausted, or if the shards do not exist yet. That is no worse
 /// than a loss in the network, after which the engine sends again.
@@ -40,15 +36,12 @@ final class PeerMessageDispatcher implements MessageHandler {
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Peers peers;
-    private final ClockOffsets clocks;
+    private final PeerMessages features;
     private final UserReplica users;
     private final MemoryShare memory;
     private final Map<NodeId, MalformedMessages> malformed = new HashMap<>();
     private final SortedSet<NodeId> connected = new TreeSet<>();
     private volatile List<ShardLoop> loops = List.of();
-    private volatile @Nullable ReplicaSurvey survey;
-    private volatile @Nullable PartitionTable partitions;
-    private volatile BiConsumer<NodeId, ByteBuffer> schemas = (_, _) -> {};
 
     /// The malformed messages of a peer.
     private static final class MalformedMessages {
@@ -64,29 +57,21 @@ final class PeerMessageDispatcher implements MessageHandler {
     }
 
     /// @param memory the memory for messages that wait for their shard
-    PeerMessageDispatcher(Peers peers, ClockOffsets clocks, UserReplica users, MemoryShare memory) {
+    PeerMessageDispatcher(
+            Peers peers, PeerMessages features, UserReplica users, MemoryShare memory) {
         this.users = users;
-        this.clocks = clocks;
+        this.features = features;
         this.peers = peers;
         this.memory = memory;
     }
 
     /// Passes messages to these loops from now on.
-    void attach(List<ShardLoop> started, PartitionTable opened, ReplicaSurvey replicaSurvey) {
-        partitions = opened;
-        survey = replicaSurvey;
+    void attach(List<ShardLoop> started, PartitionTable opened) {
+        features.register(PeerMessageType.TRACE, (_, message) -> onTracedWrite(opened, message));
         synchronized (connected) {
             loops = List.copyOf(started);
             connected.forEach(this::notifyConnected);
         }
-    }
-
-    void onSchemaMessage(BiConsumer<NodeId, ByteBuffer> receiver) {
-        schemas = receiver;
-    }
-
-    ClockOffsets clocks() {
-        return clocks;
     }
 
     /// {@return the connected peers, sorted}
@@ -105,7 +90,8 @@ final class PeerMessageDispatcher implements MessageHandler {
     @Override
     public void onMessage(NodeId from, Lane lane, ByteBuffer message) {
         try {
-            if (Hello.isHello(message)) {
+            PeerMessageType type = PeerMessageType.of(message);
+            if (type == PeerMessageType.HELLO) {
                 peers.onHello(from, message);
                 if (peers.isCompatible(from)) {
                     users.onHello(from, Hello.exchangesUsers(message));
@@ -115,18 +101,10 @@ final class PeerMessageDispatcher implements MessageHandler {
             if (peers.isIncompatible(from)) {
                 return;
             }
-            switch (message.hasRemaining() ? message.get(message.position()) : 0) {
-                case ReplicaSurvey.KIND ->
-                        Optional.ofNullable(survey).ifPresent(it -> it.onMessage(from, message));
-                case ClockOffsets.KIND -> clocks.onMessage(from, message);
-                case SchemaRegistry.MESSAGE_KIND -> schemas.accept(from, message);
-                case UserReplica.MESSAGE_KIND -> {
-                    if (peers.isCompatible(from)) {
-                        users.onMessage(from, message);
-                    }
-                }
-                case TracedWrite.KIND -> onTracedWrite(message);
-                default -> onFrame(from, message);
+            if (type == null) {
+                onFrame(from, message);
+            } else if (type != PeerMessageType.USERS || peers.isCompatible(from)) {
+                features.deliver(type, from, message);
             }
         } catch (MalformedDataException e) {
             onMalformed(from, e);
@@ -155,12 +133,11 @@ final class PeerMessageDispatcher implements MessageHandler {
                 more == 0 ? "" : " (and " + more + " more since the last line)");
     }
 
-    private void onTracedWrite(ByteBuffer message) {
+    private void onTracedWrite(PartitionTable partitions, ByteBuffer message) {
         int length = message.remaining();
         long arrivedAt = System.nanoTime();
         TracedWrite write = TracedWrite.decode(message);
-        PartitionTable table = partitions;
-        Partition partition = table == null ? null : table.get(write.partition());
+        Partition partition = partitions.get(write.partition());
         if (partition != null && memory.tryTake(length)) {
             ShardLoop loop = partition.loop();
             loop.submit((_, _) -> {

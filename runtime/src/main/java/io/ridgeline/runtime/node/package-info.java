@@ -1,4 +1,4 @@
-/// The life cycle of a node, its persistent state, and offline repair.
+/// Wires the features of a node together, and starts and stops them.
 @NullMarked
 package io.ridgeline.runtime.node;
 

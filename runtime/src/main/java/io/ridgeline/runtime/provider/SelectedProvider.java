@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.provider;
 
 import io.ridgeline.runtime.provider.ProviderException.Kind;
+import io.ridgeline.runtime.thread.Threads;
 import io.ridgeline.spi.Provider;
 import io.ridgeline.spi.ProviderContext;
 import io.ridgeline.spi.config.ConfigurationException;
@@ -42,11 +43,7 @@ public final class SelectedProvider<P extends Provider> {
     /// @throws ProviderException also if the time is up
     public <T> T create(BiFunction<P, ProviderContext, T> creation) {
         FutureTask<T> task = new FutureTask<>(() -> call(creation));
-        Thread thread =
-                Thread.ofPlatform()
-                        .name("ridgeline-create-" + installed.kind().key())
-                        .daemon()
-                        .start(task);
+        Thread thread = Threads.start("create-" + installed.kind().key(), task);
         try {
             return task.get(startTimeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {

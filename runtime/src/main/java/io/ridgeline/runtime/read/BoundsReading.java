@@ -3,8 +3,15 @@ package io.ridgeline.runtime.read;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.engine.lineage.PartitionEnd;
-import io.ridgeline.runtime.read.StreamingCall.Step;
-import io.ridgeline.runtime.refusal.ReadRefusals;
+import io.ridgeline.runtime.call.StreamingCall.Step;
+import io.ridgeline.runtime.read.cursor.PartitionCursor;
+import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.read.position.KeyPartitions;
+import io.ridgeline.runtime.read.position.LocalPartitions;
+import io.ridgeline.runtime.read.position.PartitionEnds;
+import io.ridgeline.runtime.read.position.ReadIndex;
+import io.ridgeline.runtime.read.position.ReadIndexes;
+import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.StreamKey;
@@ -13,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Answers a `GetBoundsRequest`.
 final class BoundsReading implements Reading {
     private final GetBoundsRequest received;
-    private final ReadPlanner planner;
+    private final LocalPartitions partitions;
     private final ReadContext context;
     private final CallReadIndexes readIndexes;
 
@@ -23,10 +30,10 @@ final class BoundsReading implements Reading {
     BoundsReading(
             GetBoundsRequest received,
             ReadIndexes readIndexes,
-            ReadPlanner planner,
+            LocalPartitions partitions,
             ReadContext context) {
         this.received = received;
-        this.planner = planner;
+        this.partitions = partitions;
         this.context = context;
         this.readIndexes = new CallReadIndexes(readIndexes, context.wake());
     }
@@ -39,10 +46,10 @@ final class BoundsReading implements Reading {
         KeyPartitions ofKey =
                 received.hasPartition() && received.getStream().isEmpty()
                         ? null
-                        : planner.localPartitionsOfKey(received.getPartitionKey());
+                        : partitions.localPartitionsOfKey(received.getPartitionKey());
         Partition partition =
                 ofKey == null
-                        ? planner.requireLocal(planner.partition(received.getPartition()))
+                        ? partitions.requireLocal(partitions.partition(received.getPartition()))
                         : ofKey.owner();
         // After a split or merge, the key has another partition.
         if (cursor == null || cursor.partition() != partition) {

@@ -2,8 +2,14 @@ package io.ridgeline.runtime.read;
 
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetEventRequest;
-import io.ridgeline.runtime.read.StreamingCall.Step;
-import io.ridgeline.runtime.refusal.ReadRefusals;
+import io.ridgeline.runtime.call.StreamingCall.Step;
+import io.ridgeline.runtime.read.cursor.PlaceholderSink;
+import io.ridgeline.runtime.read.cursor.Trims;
+import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.read.position.LocalPartitions;
+import io.ridgeline.runtime.read.position.Positions;
+import io.ridgeline.runtime.read.position.ReadIndexes;
+import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
@@ -25,7 +31,7 @@ final class EventLookupReading implements Reading {
     private static final int RESPONSE_EVENT = 1;
 
     private final GetEventRequest received;
-    private final ReadPlanner planner;
+    private final LocalPartitions partitions;
     private final ReadContext context;
     private final CallReadIndexes readIndexes;
     private boolean boundsRequested;
@@ -33,10 +39,10 @@ final class EventLookupReading implements Reading {
     EventLookupReading(
             GetEventRequest received,
             ReadIndexes readIndexes,
-            ReadPlanner planner,
+            LocalPartitions partitions,
             ReadContext context) {
         this.received = received;
-        this.planner = planner;
+        this.partitions = partitions;
         this.context = context;
         this.readIndexes = new CallReadIndexes(readIndexes, context.wake());
     }
@@ -54,7 +60,7 @@ final class EventLookupReading implements Reading {
 
         String key = received.getPartitionKey();
         if (!key.isEmpty()) {
-            for (Partition partition : planner.localPartitionsOfKey(key).all().reversed()) {
+            for (Partition partition : partitions.localPartitionsOfKey(key).all().reversed()) {
                 Optional<EventLocation> found =
                         partition.reader().event(key, id, readableIndex(partition));
                 if (found.isPresent() && answer(partition, found.get(), output)) {
@@ -64,10 +70,11 @@ final class EventLookupReading implements Reading {
         } else {
             // A partition that cannot be read matters only if no other one has the event.
             RefusedException unreadable = null;
-            for (Partition partition : planner.partitions(received.getPartitionsList())) {
+            for (Partition partition : partitions.partitions(received.getPartitionsList())) {
                 try {
                     Optional<EventLocation> found =
-                            planner.requireLocal(partition)
+                            partitions
+                                    .requireLocal(partition)
                                     .reader()
                                     .event(id, readableIndex(partition));
                     if (found.isPresent() && answer(partition, found.get(), output)) {
@@ -94,12 +101,12 @@ final class EventLookupReading implements Reading {
         String key = received.getPartitionKey();
         Collection<Partition> searched =
                 key.isEmpty()
-                        ? planner.partitions(received.getPartitionsList()).stream()
+                        ? partitions.partitions(received.getPartitionsList()).stream()
                                 .filter(Partition::servesReads)
                                 .toList()
-                        : List.of(planner.localPartitionsOfKey(key).owner());
+                        : List.of(partitions.localPartitionsOfKey(key).owner());
         SortedMap<PartitionId, Long> visible =
-                planner.sequences("visible", received.getVisible(), searched);
+                new Positions(partitions).sequences("visible", received.getVisible(), searched);
         for (Partition partition : searched) {
             Long sequence = visible.get(partition.id());
             if (sequence != null) {

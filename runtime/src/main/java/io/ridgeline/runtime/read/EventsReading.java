@@ -4,8 +4,15 @@ import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.engine.lineage.ParentsFirstOrder;
 import io.ridgeline.engine.lineage.PartitionEnd;
-import io.ridgeline.runtime.read.StreamingCall.Step;
-import io.ridgeline.runtime.refusal.ReadRefusals;
+import io.ridgeline.runtime.call.StreamingCall.Step;
+import io.ridgeline.runtime.read.cursor.EventFilter;
+import io.ridgeline.runtime.read.cursor.PartitionCursor;
+import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.read.position.LocalPartitions;
+import io.ridgeline.runtime.read.position.PartitionEnds;
+import io.ridgeline.runtime.read.position.ReadIndex;
+import io.ridgeline.runtime.read.position.ReadIndexes;
+import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.PartitionId;
@@ -22,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class EventsReading implements Reading {
     private static final int READ_RESPONSE_EVENTS = 1;
 
-    private final ReadService reads;
+    private final LocalPartitions partitions;
     private final Supplier<ReadPlan> planner;
     private final ReadContext context;
     private final CallReadIndexes readIndexes;
@@ -46,11 +53,15 @@ final class EventsReading implements Reading {
     private long left;
 
     /// @param planner makes a plan with the partitions that exist at that time
-    EventsReading(ReadService reads, Supplier<ReadPlan> planner, ReadContext context) {
-        this.reads = reads;
+    EventsReading(
+            ReadIndexes readIndexes,
+            LocalPartitions partitions,
+            Supplier<ReadPlan> planner,
+            ReadContext context) {
+        this.partitions = partitions;
         this.planner = planner;
         this.context = context;
-        this.readIndexes = new CallReadIndexes(reads.readIndexes(), context.wake());
+        this.readIndexes = new CallReadIndexes(readIndexes, context.wake());
     }
 
     private ReadPlan start(ReadPlan newPlan) {
@@ -142,7 +153,8 @@ final class EventsReading implements Reading {
     }
 
     private void activateReady(ReadPlan reading, ParentsFirstOrder order) {
-        Set<PartitionId> ready = Set.copyOf(order.takeReady(reads.lineage(), _ -> true));
+        Set<PartitionId> ready =
+                Set.copyOf(order.takeReady(partitions.table().lineage(), _ -> true));
         reading.parts().stream()
                 .filter(part -> ready.contains(part.partition().id()))
                 .forEach(active::add);
@@ -193,13 +205,14 @@ final class EventsReading implements Reading {
         if (!output.reserve(event)) {
             return false;
         }
-        if (cursor.write(
-                output.response(),
-                READ_RESPONSE_EVENTS,
-                context.access(),
-                filter,
-                transaction,
-                event)) {
+        if (cursor.writer()
+                .write(
+                        output.response(),
+                        READ_RESPONSE_EVENTS,
+                        context.access(),
+                        filter,
+                        transaction,
+                        event)) {
             left--;
         }
         return output.onWritten() && left > 0;

@@ -2,7 +2,13 @@ package io.ridgeline.runtime.read;
 
 import com.google.protobuf.ByteString;
 import io.ridgeline.engine.request.ReadIndexRequest;
-import io.ridgeline.runtime.refusal.ReadRefusals;
+import io.ridgeline.runtime.read.cursor.EventSink;
+import io.ridgeline.runtime.read.cursor.PartitionCursor;
+import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.read.position.KeyPartitions;
+import io.ridgeline.runtime.read.position.ReadIndex;
+import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.StreamKey;
@@ -32,7 +38,7 @@ public final class InternalStreamReader {
     /// @throws RefusedException if the replica cannot confirm that in time
     public static InternalStreamReader linearizable(
             ReadService reads, StreamKey stream, Duration timeout) {
-        KeyPartitions partitions = reads.localPartitionsOfKey(stream.partitionKey());
+        KeyPartitions partitions = reads.partitions().localPartitionsOfKey(stream.partitionKey());
         Partition partition = partitions.owner();
         CompletableFuture<ReadIndex> answer = new CompletableFuture<>();
         reads.readIndexes()
@@ -57,7 +63,7 @@ public final class InternalStreamReader {
     ///
     /// @throws RefusedException if the replica cannot be read
     public static InternalStreamReader local(ReadService reads, StreamKey stream) {
-        KeyPartitions partitions = reads.localPartitionsOfKey(stream.partitionKey());
+        KeyPartitions partitions = reads.partitions().localPartitionsOfKey(stream.partitionKey());
         return new InternalStreamReader(
                 partitions,
                 stream,
@@ -90,7 +96,7 @@ public final class InternalStreamReader {
                 CallReadIndexes.readable(partition);
             }
         } catch (StorageException e) {
-            throw new RefusedException(ReadRefusals.storageFailed(e));
+            throw new RefusedException(Refusal.storageFailed(e));
         }
         return events;
     }

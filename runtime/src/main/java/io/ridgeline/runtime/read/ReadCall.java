@@ -3,11 +3,15 @@ package io.ridgeline.runtime.read;
 import com.google.protobuf.MessageLite;
 import io.grpc.ServerCall;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.call.StreamingCall;
+import io.ridgeline.runtime.call.ThreadLocalOutput;
+import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.spi.event.Events;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -29,13 +33,15 @@ final class ReadCall<Q> extends StreamingCall<Q> implements ReadOutput {
 
     ReadCall(
             ServerCall<Q, EncodedMessage> call,
-            ReadService reads,
+            Executor executor,
+            UnreadResponses unreadResponses,
+            int pageBytes,
             BiFunction<Q, ReadContext, Reading> readings,
             long deadlineNanos) {
-        super(call, reads.executor(), reads.unreadResponses());
+        super(call, executor, unreadResponses);
         this.readings = readings;
         this.context = new ReadContext(CallAccess.current(), deadlineNanos, this::wake);
-        this.pageBytes = reads.pageBytes();
+        this.pageBytes = pageBytes;
         this.showsProgress = !call.getMethodDescriptor().getType().serverSendsOneMessage();
         // A second message, which the method does not allow, must be noticed.
         call.request(2);
@@ -47,7 +53,7 @@ final class ReadCall<Q> extends StreamingCall<Q> implements ReadOutput {
     }
 
     @Override
-    Step step() {
+    protected Step step() {
         Reading current = reading;
         if (current == null) {
             throw new RefusedException(Refusal.missingRequest());
@@ -65,7 +71,7 @@ final class ReadCall<Q> extends StreamingCall<Q> implements ReadOutput {
 
     private void flush() {
         sentNanos = System.nanoTime();
-        send(out.toMessage());
+        responses.send(out.toMessage());
         out.clear();
     }
 
@@ -89,7 +95,7 @@ final class ReadCall<Q> extends StreamingCall<Q> implements ReadOutput {
         if (out.length() >= pageBytes) {
             flush();
         }
-        return !isStepFull();
+        return !responses.isStepFull();
     }
 
     @Override
@@ -97,6 +103,6 @@ final class ReadCall<Q> extends StreamingCall<Q> implements ReadOutput {
         if (out.length() > 0) {
             flush();
         }
-        send(EncodedMessage.of(response.toByteArray()));
+        responses.send(EncodedMessage.of(response.toByteArray()));
     }
 }

@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.read;
 
+import io.ridgeline.runtime.read.cursor.EventFilter;
+import io.ridgeline.runtime.read.cursor.PartitionCursor;
 import io.ridgeline.runtime.shard.Partition;
 import java.util.List;
 
@@ -10,9 +12,10 @@ import java.util.List;
 /// @param limit the maximum number of events; [Long#MAX_VALUE] for no limit
 /// @param latest whether the read is linearizable
 /// @param filter selects the events to return
-record ReadPlan(Scope scope, List<Part> parts, long limit, boolean latest, EventFilter filter) {
+public record ReadPlan(
+        Scope scope, List<Part> parts, long limit, boolean latest, EventFilter filter) {
     /// The kinds of reads.
-    enum Scope {
+    public enum Scope {
         /// A stream or a key, in all partitions that have had it.
         KEY,
         /// One partition.
@@ -20,7 +23,12 @@ record ReadPlan(Scope scope, List<Part> parts, long limit, boolean latest, Event
         /// The partitions that the request names.
         SOME,
         /// All partitions.
-        ALL
+        ALL;
+
+        /// {@return the scope of a request that names some partitions, or none for all}
+        public static Scope of(List<Integer> partitions) {
+            return partitions.isEmpty() ? ALL : SOME;
+        }
     }
 
     /// The part of a read in one partition, or in the partitions of a key.

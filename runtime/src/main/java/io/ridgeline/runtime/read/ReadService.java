@@ -3,160 +3,117 @@ package io.ridgeline.runtime.read;
 import io.grpc.ServerCall;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetEventRequest;
+import io.ridgeline.api.v1.ListStreamsRequest;
+import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
-import io.ridgeline.api.v1.ReportProgressRequest;
 import io.ridgeline.api.v1.ShortRead;
-import io.ridgeline.api.v1.SubscribeRequest;
-import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.call.BlockingCalls;
 import io.ridgeline.runtime.call.UnreadResponses;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.listing.StreamListing;
+import io.ridgeline.runtime.read.position.LocalPartitions;
+import io.ridgeline.runtime.read.position.ReadIndexes;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.remote.RemoteNodes;
-import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.wire.EncodedMessage;
-import io.ridgeline.spi.NodeId;
-import io.ridgeline.spi.PartitionId;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiFunction;
 
-/// Serves reads and subscriptions. A small thread pool serves any number of calls, because a call
-/// that waits for its client or for new events does not hold a thread.
-public final class ReadService implements AutoCloseable {
-    private final Supplier<@Nullable PartitionTable> partitions;
+/// The entry point for reads. A small thread pool serves any number of calls, because a call that
+/// waits for its client or for another node does not hold a thread. Thread-safe.
+public final class ReadService {
+    private final NodeContext node;
     private final ReadSettings settings;
+    private final LocalPartitions partitions;
     private final ReadPlanner planner;
     private final ReadIndexes readIndexes;
     private final UnreadResponses unreadResponses;
-    private final ExecutorService executor;
-
-    /// A pool of their own, so that long reads do not delay short ones.
-    private final ExecutorService shortReadExecutor;
-
+    private final Executor executor;
     private final ShortReadsCall.Threads shortReadThreads;
-    private final ScheduledExecutorService timer;
-    private final Map<SubscribeCall, SubscriberProgress> subscriptions = new ConcurrentHashMap<>();
-    private final Map<Long, SubscriberProgress> byProgressId = new ConcurrentHashMap<>();
-    private final Map<PartitionId, SubscriptionNotifier> notifiers = new ConcurrentHashMap<>();
-    private volatile boolean stopping;
+    private final BlockingCalls listings = new BlockingCalls("searches for streams", 2);
 
-    /// @param partitions returns null until the node has opened its partitions
-    /// @param addresses the address at which clients reach a node, as host:port; empty if unknown
     /// @param remoteNodes the coordinators that are asked for read indexes
     /// @param unreadResponses shared by all calls of the node
     public ReadService(
-            Supplier<@Nullable PartitionTable> partitions,
+            NodeContext node,
             ReadSettings settings,
-            Function<NodeId, String> addresses,
             RemoteNodes remoteNodes,
             UnreadResponses unreadResponses) {
-        this.partitions = partitions;
+        this.node = node;
         this.settings = settings;
         this.unreadResponses = unreadResponses;
-        planner = new ReadPlanner(this::requirePartitions, addresses);
-        executor =
-                Executors.newFixedThreadPool(
-                        settings.threads(),
-                        Thread.ofPlatform().daemon().name("ridgeline-read-", 0).factory());
-        shortReadExecutor =
-                Executors.newFixedThreadPool(
-                        settings.threads(),
-                        Thread.ofPlatform().daemon().name("ridgeline-short-read-", 0).factory());
+        partitions = new LocalPartitions(node);
+        planner = new ReadPlanner(partitions);
+        readIndexes =
+                new ReadIndexes(
+                        remoteNodes, ReadIndexes::submit, node.addresses(), settings.timeout());
+        executor = node.threads().pool("read", settings.threads());
+        // A pool of their own, so that long reads do not delay short ones.
+        Executor shortReads = node.threads().pool("short-read", settings.threads());
         shortReadThreads =
                 new ShortReadsCall.Threads(
-                        shortReadExecutor,
+                        shortReads,
                         settings.threads(),
                         this::isStorageLocal,
                         new InlineReadPolicy(),
                         System::nanoTime);
-        timer =
-                Executors.newSingleThreadScheduledExecutor(
-                        Thread.ofPlatform().daemon().name("ridgeline-checkpoints").factory());
-        readIndexes =
-                new ReadIndexes(remoteNodes, ReadIndexes::submit, addresses, settings.timeout());
-        long millis = settings.checkpointInterval().toMillis();
-        ScheduledFuture<?> _ =
-                timer.scheduleWithFixedDelay(
-                        () -> subscriptions.keySet().forEach(SubscribeCall::onCheckpointTimer),
-                        millis,
-                        millis,
-                        TimeUnit.MILLISECONDS);
     }
 
-    private PartitionTable requirePartitions() {
-        PartitionTable table = partitions.get();
-        if (stopping) {
-            throw new RefusedException(Refusal.stopping());
-        }
-        if (table == null) {
-            throw new RefusedException(Refusal.starting());
-        }
-        return table;
-    }
-
-    /// Adds a partition, so that subscriptions are notified of its new events. Called before its
-    /// shard serves it.
-    public void addPartition(Partition partition) {
-        SubscriptionNotifier notifier = new SubscriptionNotifier(partition, executor);
-        notifiers.put(partition.id(), notifier);
-        partition.setListener(notifier);
+    private boolean isStorageLocal() {
+        return !node.hasPartitions() || !node.partitions().ofSlot(0).loop().isStorageRemote();
     }
 
     /// {@return the listener for a `ReadStream` call}
     public ServerCall.Listener<ReadStreamRequest> readStream(
             ServerCall<ReadStreamRequest, EncodedMessage> call, long callDeadlineNanos) {
-        return new ReadCall<>(call, this, this::streamReading, deadlineNanos(callDeadlineNanos));
+        return call(call, this::streamReading, callDeadlineNanos);
     }
 
     /// {@return the listener for a `ReadPartition` call}
     public ServerCall.Listener<ReadPartitionRequest> readPartition(
             ServerCall<ReadPartitionRequest, EncodedMessage> call, long callDeadlineNanos) {
-        return new ReadCall<>(
+        return call(
                 call,
-                this,
-                (request, context) -> new EventsReading(this, () -> planner.plan(request), context),
-                deadlineNanos(callDeadlineNanos));
+                (request, context) ->
+                        new EventsReading(
+                                readIndexes, partitions, () -> planner.plan(request), context),
+                callDeadlineNanos);
     }
 
     /// {@return the listener for a `ReadAll` call}
     public ServerCall.Listener<ReadAllRequest> readAll(
             ServerCall<ReadAllRequest, EncodedMessage> call, long callDeadlineNanos) {
-        return new ReadCall<>(
+        return call(
                 call,
-                this,
-                (request, context) -> new EventsReading(this, () -> planner.plan(request), context),
-                deadlineNanos(callDeadlineNanos));
+                (request, context) ->
+                        new EventsReading(
+                                readIndexes, partitions, () -> planner.plan(request), context),
+                callDeadlineNanos);
     }
 
     /// {@return the listener for a `ReadQuery` call}
     public ServerCall.Listener<ReadQueryRequest> readQuery(
             ServerCall<ReadQueryRequest, EncodedMessage> call, long callDeadlineNanos) {
-        return new ReadCall<>(call, this, this::queryReading, deadlineNanos(callDeadlineNanos));
+        return call(call, this::queryReading, callDeadlineNanos);
     }
 
     /// {@return the listener for a `GetBounds` call}
     public ServerCall.Listener<GetBoundsRequest> getBounds(
             ServerCall<GetBoundsRequest, EncodedMessage> call, long callDeadlineNanos) {
-        return new ReadCall<>(call, this, this::boundsReading, deadlineNanos(callDeadlineNanos));
+        return call(call, this::boundsReading, callDeadlineNanos);
     }
 
     /// {@return the listener for a `GetEvent` call}
     public ServerCall.Listener<GetEventRequest> getEvent(
             ServerCall<GetEventRequest, EncodedMessage> call, long callDeadlineNanos) {
-        return new ReadCall<>(call, this, this::eventReading, deadlineNanos(callDeadlineNanos));
+        return call(call, this::eventReading, callDeadlineNanos);
     }
 
     /// {@return the listener for a `ShortReads` call}
@@ -194,7 +151,8 @@ public final class ReadService implements AutoCloseable {
 
     private Reading streamReading(ReadStreamRequest request, ReadContext context) {
         return new EventsReading(
-                this,
+                readIndexes,
+                partitions,
                 () -> {
                     context.access().requireStream(request.getStream());
                     return planner.plan(request);
@@ -203,158 +161,56 @@ public final class ReadService implements AutoCloseable {
     }
 
     private Reading queryReading(ReadQueryRequest request, ReadContext context) {
-        return new EventsReading(this, () -> planner.plan(request), context);
+        return new EventsReading(readIndexes, partitions, () -> planner.plan(request), context);
     }
 
     private Reading eventReading(GetEventRequest request, ReadContext context) {
-        return new EventLookupReading(request, readIndexes, planner, context);
+        return new EventLookupReading(request, readIndexes, partitions, context);
     }
 
     private Reading boundsReading(GetBoundsRequest request, ReadContext context) {
-        return new BoundsReading(request, readIndexes, planner, context);
+        return new BoundsReading(request, readIndexes, partitions, context);
     }
 
-    private boolean isStorageLocal() {
-        PartitionTable table = partitions.get();
-        return table == null || !table.ofSlot(0).loop().isStorageRemote();
+    private <Q> ReadCall<Q> call(
+            ServerCall<Q, EncodedMessage> call,
+            BiFunction<Q, ReadContext, Reading> readings,
+            long callDeadlineNanos) {
+        long configured = System.nanoTime() + settings.timeout().toNanos();
+        long deadlineNanos = configured - callDeadlineNanos < 0 ? configured : callDeadlineNanos;
+        return new ReadCall<>(
+                call, executor, unreadResponses, settings.pageBytes(), readings, deadlineNanos);
     }
 
-    /// {@return the listener for a `Subscribe` call}
-    public ServerCall.Listener<SubscribeRequest> subscribe(
-            ServerCall<SubscribeRequest, EncodedMessage> call) {
-        return new SubscribeCall(call, this, planner);
+    /// {@return a page of the list of streams}
+    public CompletableFuture<ListStreamsResponse> listStreams(
+            ListStreamsRequest request, CallAccess caller) {
+        return listings.run(
+                () -> new StreamListing(request, caller).read(node.partitions(), node.addresses()));
     }
 
-    /// {@return the reads for backups}
-    public BackupReads backups() {
-        return new BackupReads(
-                planner,
-                readIndexes,
-                executor,
-                settings.timeout(),
-                requirePartitions().clusterId());
-    }
-
-    /// {@return the number of open subscriptions}
-    public int subscriptions() {
-        return subscriptions.size();
-    }
-
-    /// {@return the open subscriptions, in any order}
-    public List<SubscriberProgress> subscribers() {
-        return List.copyOf(subscriptions.values());
-    }
-
-    /// Notes how far a subscriber has handled its events.
-    public void onProgress(ReportProgressRequest report) {
-        SubscriberProgress progress = byProgressId.get(report.getProgressId());
-        if (progress != null) {
-            progress.onReport(report.getPosition());
-        }
-    }
-
-    /// Ends all subscriptions and refuses new reads.
+    /// Repeats no request to a coordinator from now on.
     public void stop() {
-        stopping = true;
         readIndexes.stop();
-        subscriptions.keySet().forEach(each -> each.end(Refusal.stopping()));
     }
 
-    @Override
-    public void close() {
-        stop();
-        timer.shutdownNow();
-        executor.shutdown();
-        shortReadExecutor.shutdown();
-        awaitEnd(executor);
-        awaitEnd(shortReadExecutor);
+    /// {@return the settings, which apply to all features that read}
+    public ReadSettings settings() {
+        return settings;
     }
 
-    private static void awaitEnd(ExecutorService pool) {
-        try {
-            if (!pool.awaitTermination(1, TimeUnit.SECONDS)) {
-                pool.shutdownNow();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            pool.shutdownNow();
-        }
+    /// {@return the partitions that can be read}
+    public LocalPartitions partitions() {
+        return partitions;
     }
 
-    ExecutorService executor() {
-        return executor;
-    }
-
-    ReadIndexes readIndexes() {
+    /// {@return the source of the positions up to which reads see partitions}
+    public ReadIndexes readIndexes() {
         return readIndexes;
     }
 
-    UnreadResponses unreadResponses() {
-        return unreadResponses;
-    }
-
-    KeyPartitions localPartitionsOfKey(String key) {
-        return planner.localPartitionsOfKey(key);
-    }
-
-    Lineage lineage() {
-        return requirePartitions().lineage();
-    }
-
-    int pageBytes() {
-        return settings.pageBytes();
-    }
-
-    /// Opens a subscription: it is notified of new events from now on.
-    ///
-    /// @throws RefusedException if too many are open
-    void register(SubscribeCall call, SubscriptionPlan plan, SubscriberProgress progress) {
-        if (subscriptions.size() >= settings.subscriptionsMax()) {
-            throw new RefusedException(SubscribeCall.tooMany(settings.subscriptionsMax()));
-        }
-        subscriptions.put(call, progress);
-        if (progress.progressId() != 0) {
-            byProgressId.putIfAbsent(progress.progressId(), progress);
-        }
-        if (stopping) {
-            call.end(Refusal.stopping());
-        }
-        plan.partitions().forEach(each -> watch(call, each));
-    }
-
-    /// Notifies a subscription of the new events of a further partition, until it is closed.
-    void watch(SubscribeCall call, SubscribedPartition partition) {
-        notifier(partition).add(partition.stream(), call);
-    }
-
-    /// Closes a subscription, if it was opened.
-    void unregister(SubscribeCall call, SubscriptionPlan plan) {
-        for (SubscribedPartition each : plan.partitions()) {
-            notifier(each).remove(each.stream(), call);
-        }
-        SubscriberProgress progress = subscriptions.remove(call);
-        if (progress != null) {
-            byProgressId.remove(progress.progressId(), progress);
-        }
-    }
-
-    private SubscriptionNotifier notifier(SubscribedPartition subscribed) {
-        PartitionId partition = subscribed.partition().id();
-        SubscriptionNotifier notifier = notifiers.get(partition);
-        if (notifier == null) {
-            throw new IllegalStateException("partition " + partition + " is not on this node");
-        }
-        return notifier;
-    }
-
-    /// {@return the time at which a subscription stops waiting for the coordinator to confirm that
-    /// its start exists}
-    long subscribeDeadlineNanos() {
-        return System.nanoTime() + settings.timeout().toNanos();
-    }
-
-    private long deadlineNanos(long callDeadlineNanos) {
-        long configured = System.nanoTime() + settings.timeout().toNanos();
-        return configured - callDeadlineNanos < 0 ? configured : callDeadlineNanos;
+    /// {@return the threads that may read from the disk}
+    public Executor executor() {
+        return executor;
     }
 }

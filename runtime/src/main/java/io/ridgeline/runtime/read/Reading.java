@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.read;
 
-import io.ridgeline.runtime.read.StreamingCall.Step;
+import io.ridgeline.runtime.call.StreamingCall.Step;
 
 /// The work for one read request, in steps. It runs in a [ReadCall] of its own, or beside others in
 /// a [ShortReadsCall].

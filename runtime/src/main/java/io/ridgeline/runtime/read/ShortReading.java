@@ -3,9 +3,9 @@ package io.ridgeline.runtime.read;
 import com.google.protobuf.MessageLite;
 import io.ridgeline.api.v1.ShortRead;
 import io.ridgeline.api.v1.ShortReadResult;
-import io.ridgeline.runtime.read.StreamingCall.Step;
+import io.ridgeline.runtime.call.ReadFailures;
+import io.ridgeline.runtime.call.StreamingCall.Step;
 import io.ridgeline.runtime.wire.ProtoOutput;
-import io.ridgeline.runtime.wire.ShortReadWriter;
 import io.ridgeline.spi.event.Events;
 
 /// Runs a [Reading] for a `ShortReads` call, and cuts it off once it turns out to be long.

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.ridgeline.api.v1.ShortRead;
 import io.ridgeline.api.v1.ShortReadsRequest;
 import io.ridgeline.runtime.call.RequestLimiter;
+import io.ridgeline.runtime.call.ThreadLocalOutput;
 import io.ridgeline.runtime.call.TrackedCall;
 import io.ridgeline.runtime.call.UnreadResponse;
 import io.ridgeline.runtime.call.UnreadResponses;

@@ -1,4 +1,4 @@
-/// Reads and subscriptions: confirmed events, sent page by page as fast as clients read them.
+/// Reads: confirmed events, sent page by page as fast as clients read them.
 @NullMarked
 package io.ridgeline.runtime.read;
 

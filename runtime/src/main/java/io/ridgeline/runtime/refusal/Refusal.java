@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.ridgeline.api.v1.Error;
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.spi.storage.StorageException;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -79,6 +80,29 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
                         Long.toString(found),
                         "max",
                         Long.toString(allowed)));
+    }
+
+    /// {@return the error for a request that exceeds a limit on queued work}
+    public static Refusal overloaded(
+            String limit, long retryAfterMillis, Map<String, String> metadata) {
+        SortedMap<String, String> all = new TreeMap<>(metadata);
+        all.put("limit", limit);
+        all.put("retry_after_millis", Long.toString(Math.max(1, retryAfterMillis)));
+        return new Refusal(
+                ErrorCode.OVERLOADED,
+                "the node is overloaded (limit: "
+                        + limit
+                        + "); nothing was written, try again later",
+                all);
+    }
+
+    /// {@return the error for a read that the storage could not serve}
+    public static Refusal storageFailed(StorageException failure) {
+        return of(
+                failure.kind() == StorageException.Kind.DAMAGED
+                        ? ErrorCode.DAMAGED
+                        : ErrorCode.NOT_READY,
+                String.valueOf(failure.getMessage()));
     }
 
     /// {@return the error as a part of a response}

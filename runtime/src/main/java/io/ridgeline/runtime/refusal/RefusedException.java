@@ -18,4 +18,9 @@ public final class RefusedException extends RuntimeException {
     public Refusal refusal() {
         return refusal;
     }
+
+    /// {@return the exception for [Refusal#invalid]}
+    public static RefusedException invalid(String field, String problem) {
+        return new RefusedException(Refusal.invalid(field, problem));
+    }
 }

@@ -1,4 +1,4 @@
-/// The errors that clients receive.
+/// The errors that clients receive, and those that several features share.
 @NullMarked
 package io.ridgeline.runtime.refusal;
 

@@ -2,16 +2,15 @@ package io.ridgeline.runtime.remote;
 
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
-import io.ridgeline.runtime.refusal.AppendRefusals;
+import io.ridgeline.runtime.refusal.Addresses;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.remote.RemoteNode.Kind;
 import io.ridgeline.runtime.remote.RemoteNode.Outcome;
-import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.smallrye.faulttolerance.api.CircuitBreakerState;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// An append that is forwarded to another node. The engine sends it and receives the answer; this
@@ -38,12 +37,11 @@ public final class ForwardedAppend {
 
     /// Asks for permission to forward the append. If it is granted, [#onResult] must be called.
     ///
-    /// @param addresses the address at which clients reach a node, as host:port; empty if unknown
     /// @return the reason for a refusal; null if the append may be forwarded
-    public @Nullable Refusal admit(Function<NodeId, String> addresses) {
+    public @Nullable Refusal admit(Addresses addresses) {
         if (!target.tryAcquireAppend()) {
             target.recordOutcome(Kind.APPEND, Outcome.OVERLOADED);
-            return AppendRefusals.overloaded(
+            return Refusal.overloaded(
                     "ridgeline.fault-tolerance.appends",
                     RETRY_AFTER_MILLIS,
                     Map.of("partition", partition.toString()));
@@ -58,7 +56,7 @@ public final class ForwardedAppend {
         }
         target.releaseAppend();
         target.recordOutcome(Kind.APPEND, Outcome.CIRCUIT_OPEN);
-        return AppendRefusals.circuitOpen(
+        return PartitionRefusals.circuitOpen(
                 partition, target.node(), circuit.retryAfterMillis(), addresses);
     }
 

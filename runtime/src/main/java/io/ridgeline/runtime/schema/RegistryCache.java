@@ -3,12 +3,12 @@ package io.ridgeline.runtime.schema;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.thread.NodeThreads;
+import io.ridgeline.runtime.thread.TimerThread;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -16,17 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// This node's copy of the registry. Thread-safe; no method blocks.
 ///
 /// One thread loads it. Concurrent requests for a refresh share one load.
-final class RegistryCache implements AutoCloseable {
+final class RegistryCache {
     private static final Logger LOG = Logger.getLogger(RegistryCache.class);
-    private static final long POLL_MILLIS = 500;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /// A takeover makes some loads fail, which is not worth a warning.
     private static final int FAILURES_UNTIL_WARNING = 10;
 
     private final Function<RegistryPage.Request, RegistryPage> source;
-    private final ScheduledExecutorService loader =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("ridgeline-schema-loader").factory());
+    private final TimerThread loader;
 
     private volatile @Nullable RegistryState state;
     private volatile @Nullable Refusal failure;
@@ -38,21 +36,14 @@ final class RegistryCache implements AutoCloseable {
     private long failures;
 
     /// @param source blocks, and may throw [RefusedException]
-    RegistryCache(Function<RegistryPage.Request, RegistryPage> source) {
+    RegistryCache(Function<RegistryPage.Request, RegistryPage> source, NodeThreads threads) {
         this.source = source;
+        loader = threads.timer("schema-loader");
     }
 
     /// Keeps the copy up to date from now on.
-    synchronized void startPolling() {
-        if (loader.isShutdown()) {
-            return;
-        }
-        ScheduledFuture<?> _ =
-                loader.scheduleWithFixedDelay(
-                        () -> load(new CompletableFuture<>()),
-                        0,
-                        POLL_MILLIS,
-                        TimeUnit.MILLISECONDS);
+    void startPolling() {
+        loader.repeat(Duration.ZERO, POLL_INTERVAL, () -> load(new CompletableFuture<>()));
     }
 
     /// {@return the copy; null before the first load}
@@ -68,22 +59,22 @@ final class RegistryCache implements AutoCloseable {
     /// {@return a state with everything that was acknowledged before this call} Fails with
     /// [RefusedException].
     synchronized CompletableFuture<RegistryState> refresh() {
-        if (loader.isShutdown()) {
-            return CompletableFuture.failedFuture(new RefusedException(Refusal.stopping()));
+        if (next != null) {
+            return next;
         }
-        CompletableFuture<RegistryState> result = next;
-        if (result == null) {
-            CompletableFuture<RegistryState> queued = new CompletableFuture<>();
+        CompletableFuture<RegistryState> queued = new CompletableFuture<>();
+        try {
             loader.execute(() -> {
                 synchronized (this) {
                     next = null;
                 }
                 load(queued);
             });
-            next = queued;
-            result = queued;
+        } catch (RejectedExecutionException _) {
+            return CompletableFuture.failedFuture(new RefusedException(Refusal.stopping()));
         }
-        return result;
+        next = queued;
+        return queued;
     }
 
     private void load(CompletableFuture<RegistryState> result) {
@@ -106,7 +97,7 @@ final class RegistryCache implements AutoCloseable {
                 loadWithoutQuorum();
             }
             failure = refusal;
-            if (++failures == FAILURES_UNTIL_WARNING && !loader.isShutdown()) {
+            if (++failures == FAILURES_UNTIL_WARNING && !loader.isStopped()) {
                 LOG.warnf(
                         "%s; until then, this node uses the schemas that it knows",
                         refusal.message());
@@ -132,11 +123,5 @@ final class RegistryCache implements AutoCloseable {
             read = read.with(page);
         } while (!page.events().isEmpty());
         return read;
-    }
-
-    /// Stops the loads. Does not interrupt them, which would close files.
-    @Override
-    public synchronized void close() {
-        loader.shutdown();
     }
 }

@@ -1,42 +1,53 @@
 package io.ridgeline.runtime.schema;
 
+import io.ridgeline.api.v1.ListSchemasRequest;
+import io.ridgeline.api.v1.ListSchemasResponse;
+import io.ridgeline.api.v1.RegisterSchemaRequest;
+import io.ridgeline.api.v1.RegisterSchemaResponse;
+import io.ridgeline.api.v1.SetCompatibilityRequest;
+import io.ridgeline.api.v1.SetCompatibilityResponse;
+import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.call.BlockingCalls;
 import io.ridgeline.runtime.config.NodeConfiguration;
+import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.provider.InstalledProvider;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.shard.PartitionTable;
-import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.schema.SchemaFormat;
 import io.ridgeline.spi.schema.SchemaFormatProvider;
-import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
 
 /// The schema registry as one node sees it, and its life cycle. Thread-safe.
-public final class SchemaRegistry implements AutoCloseable {
-    /// The first byte of its messages between nodes.
-    public static final int MESSAGE_KIND = 0x53;
+public final class SchemaRegistry {
 
+    /// The schemas of a type apply to its events in all streams.
+    private static final String CHANGE = "change schemas";
+
+    private final BlockingCalls changes = new BlockingCalls("changes of schemas", 4);
+    private final BlockingCalls listings = new BlockingCalls("listings of schemas", 32);
     private final SchemaValidator.Mode mode;
-    private final RegistryCache cache = new RegistryCache(this::read);
+    private final NodeContext context;
+    private final RegistryStream stream;
+    private final RegistryCache cache;
     private final SchemaValidator validator;
 
     private volatile SchemaFormats formats = new SchemaFormats(Map.of());
-    private volatile @Nullable RegistryStream stream;
 
     /// @param validation `off`, `warn` or `enforce`
     /// @param memory the memory for appends that wait for their check
-    public SchemaRegistry(String validation, MemoryShare memory) {
+    public SchemaRegistry(
+            NodeContext context, ReadService reads, String validation, MemoryShare memory) {
+        this.context = context;
+        stream = new RegistryStream(context, reads);
+        cache = new RegistryCache(stream::read, context.threads());
         mode = SchemaValidator.Mode.valueOf(validation.toUpperCase(Locale.ROOT));
-        validator = new SchemaValidator(mode, cache, () -> formats, memory);
+        validator = new SchemaValidator(mode, cache, () -> formats, memory, context.threads());
     }
 
     /// Creates all installed formats. Called once, before [#start].
@@ -54,25 +65,11 @@ public final class SchemaRegistry implements AutoCloseable {
         formats = new SchemaFormats(created);
     }
 
-    /// Connects the registry to its partition.
-    ///
-    /// @param sender sends a message to another node, and returns false if it was dropped
-    /// @param addresses the address at which clients reach a node, as host:port; empty if unknown
-    public void start(
-            NodeId self,
-            Supplier<PartitionTable> partitions,
-            ReadService reads,
-            BiPredicate<NodeId, ByteBuffer> sender,
-            Function<NodeId, String> addresses) {
-        stream = new RegistryStream(self, partitions, reads, sender, addresses);
+    /// Keeps the copy of the registry up to date, once the node has opened its partitions.
+    public void start() {
         if (mode != SchemaValidator.Mode.OFF) {
             cache.startPolling();
         }
-    }
-
-    /// Handles a message of another node, without blocking. Called after [#start].
-    public void onMessage(NodeId from, ByteBuffer message) {
-        stream().onMessage(from, message);
     }
 
     /// {@return the check of appends}
@@ -80,27 +77,33 @@ public final class SchemaRegistry implements AutoCloseable {
         return validator;
     }
 
-    /// {@return the commands of the API}
-    ///
-    /// @throws RefusedException before the start
-    public SchemaCommands commands() {
-        return new SchemaCommands(cache, stream(), formats);
+    /// Registers a schema, or checks that it could be.
+    public CompletableFuture<RegisterSchemaResponse> register(
+            RegisterSchemaRequest request, CallAccess caller) {
+        if (!request.getDryRun()) {
+            caller.requireOperatorOfAllStreams(CHANGE);
+        }
+        return changes.run(() -> commands().register(request));
     }
 
-    private RegistryPage read(RegistryPage.Request request) {
-        return stream().read(request);
+    /// Sets the rule for later schemas of a type.
+    public CompletableFuture<SetCompatibilityResponse> setCompatibility(
+            SetCompatibilityRequest request, CallAccess caller) {
+        caller.requireOperatorOfAllStreams(CHANGE);
+        return changes.run(() -> commands().setCompatibility(request));
     }
 
-    private RegistryStream stream() {
-        RegistryStream started = stream;
-        if (started == null) {
+    /// {@return the selected schemas}
+    public CompletableFuture<ListSchemasResponse> list(
+            ListSchemasRequest request, CallAccess caller) {
+        caller.requireAnyRole("ListSchemas");
+        return listings.run(() -> commands().list(request));
+    }
+
+    private SchemaCommands commands() {
+        if (!context.hasPartitions()) {
             throw new RefusedException(Refusal.starting());
         }
-        return started;
-    }
-
-    @Override
-    public void close() {
-        cache.close();
+        return new SchemaCommands(cache, stream, formats);
     }
 }

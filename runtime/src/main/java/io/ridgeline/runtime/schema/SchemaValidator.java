@@ -3,11 +3,12 @@ package io.ridgeline.runtime.schema;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.StreamCondition;
+import io.ridgeline.runtime.append.AppendCheck;
+import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.memory.MemoryShare;
-import io.ridgeline.runtime.refusal.AppendRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.wire.ParsedAppend;
+import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -16,8 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks the data of appended events against their schemas, before the engine sees them (P3).
 /// Thread-safe; no method blocks.
-public final class SchemaValidator {
+public final class SchemaValidator implements AppendCheck {
     private static final Logger LOG = Logger.getLogger(SchemaValidator.class);
     private static final int THREADS_MAX = 4;
     private static final int APPEND_OVERHEAD_BYTES = 512;
@@ -48,20 +48,26 @@ public final class SchemaValidator {
     private final RegistryCache cache;
     private final Supplier<SchemaFormats> formats;
     private final MemoryShare memory;
+
+    /// The memory share limits its queue.
+    private final Executor workers;
+
     private final LongAdder mismatches = new LongAdder();
     private final LongAdder unchecked = new LongAdder();
 
     /// The time of the last log line for each type with schemas, and under "" for all others.
     private final Map<String, Long> loggedNanos = new HashMap<>();
 
-    /// The memory share limits its queue.
-    private final ExecutorService workers =
-            Executors.newFixedThreadPool(
-                    Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors()),
-                    Thread.ofPlatform().daemon().name("ridgeline-schema-", 0).factory());
-
     SchemaValidator(
-            Mode mode, RegistryCache cache, Supplier<SchemaFormats> formats, MemoryShare memory) {
+            Mode mode,
+            RegistryCache cache,
+            Supplier<SchemaFormats> formats,
+            MemoryShare memory,
+            NodeThreads threads) {
+        workers =
+                threads.pool(
+                        "schema",
+                        Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors()));
         this.mode = mode;
         this.cache = cache;
         this.formats = formats;
@@ -78,7 +84,7 @@ public final class SchemaValidator {
         return unchecked.sum();
     }
 
-    /// {@return whether some appends must pass [#check]}
+    @Override
     public boolean isNeeded(List<ParsedAppend> appends) {
         if (mode == Mode.OFF) {
             return false;
@@ -116,9 +122,8 @@ public final class SchemaValidator {
         return event.schemaId() == 0 ? 1 : event.schemaId();
     }
 
-    /// Checks the appends of one message on another thread, after loading unknown schemas.
-    ///
-    /// @return the appends in the same order, of which some may be refused or have a mismatch
+    /// Loads unknown schemas first.
+    @Override
     public CompletableFuture<List<ParsedAppend>> check(List<ParsedAppend> appends) {
         long bytes =
                 appends.stream()
@@ -126,7 +131,7 @@ public final class SchemaValidator {
                         .sum();
         if (!memory.tryTake(bytes)) {
             Refusal overloaded =
-                    AppendRefusals.overloaded("memory for appends", RETRY_AFTER_MILLIS, Map.of());
+                    Refusal.overloaded("memory for appends", RETRY_AFTER_MILLIS, Map.of());
             return CompletableFuture.completedFuture(
                     appends.stream().map(each -> each.refusedWith(overloaded)).toList());
         }

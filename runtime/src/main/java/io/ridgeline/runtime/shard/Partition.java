@@ -11,6 +11,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.StorageException;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -126,6 +127,13 @@ public final class Partition {
         Set<Partition> ancestors = new LinkedHashSet<>(parents);
         parents.forEach(parent -> ancestors.addAll(parent.ancestors()));
         return ancestors;
+    }
+
+    /// {@return the partition and its ancestors, sorted}
+    public List<Partition> withAncestors() {
+        return Stream.concat(ancestors().stream(), Stream.of(this))
+                .sorted(Comparator.comparing(Partition::id))
+                .toList();
     }
 
     /// {@return the number of the partition}

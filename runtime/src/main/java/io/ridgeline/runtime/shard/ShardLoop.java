@@ -7,9 +7,9 @@ import io.ridgeline.engine.request.KeyLock;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.engine.state.PartitionView;
-import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.thread.Threads;
 import io.ridgeline.runtime.trace.PhaseTimes;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -19,18 +19,14 @@ import io.ridgeline.spi.transport.Lane;
 import io.ridgeline.spi.transport.Transport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -63,9 +59,7 @@ public final class ShardLoop implements Ports {
     private final MemoryShare replicationMemory;
     private final Mailbox mailbox = new Mailbox();
     private final Shard shard;
-    private final Map<PartitionId, Partition> partitions = new HashMap<>();
-    private final List<Partition> published = new ArrayList<>();
-    private final List<Partition> begun = new ArrayList<>();
+    private final BucketPartitions partitions;
     private final List<Runnable> answers = new ArrayList<>();
     private final List<Runnable> afterTurn = new ArrayList<>();
     private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
@@ -78,13 +72,8 @@ public final class ShardLoop implements Ports {
     // Names that end with `At` are times of System.nanoTime().
 
     private TurnTimes turnTimes = new TurnTimes();
-    private BiConsumer<Partition, Lineage> childListener = (_, _) -> {};
     private boolean storageFailed;
     private boolean maintenanceDue;
-    private @Nullable ClusterLayout layout;
-
-    /// The version of the layout for the shard. It rises even if a recovery has lost versions.
-    private long layoutVersion;
 
     private long maintainedAt;
     private boolean stopping;
@@ -116,9 +105,10 @@ public final class ShardLoop implements Ports {
         this.transport = transport;
         this.replicationMemory = replicationMemory;
         this.listener = listener;
-        traces = new WriteTraces(listener.tracer(), transport, partitions);
+        partitions = new BucketPartitions(bucket);
+        traces = new WriteTraces(listener.tracer(), transport, partitions.byId());
         shard = makeShard.apply(this);
-        thread = Thread.ofPlatform().name("ridgeline-bucket-" + bucketNumber).unstarted(this::run);
+        thread = Threads.unstarted("bucket-" + bucketNumber, this::run);
     }
 
     /// Adds a partition of the bucket. It is local while the shard has a replica; otherwise,
@@ -126,51 +116,24 @@ public final class ShardLoop implements Ports {
     ///
     /// @param replicas the nodes that should have a replica
     public Partition add(PartitionId id, List<NodeId> replicas) {
-        return partitions.computeIfAbsent(id, key -> new Partition(key, this, replicas, null));
+        return partitions
+                .byId()
+                .computeIfAbsent(id, key -> new Partition(key, this, replicas, null));
     }
 
     /// Sets the receiver of the children that layouts add to this bucket. Called before the start.
     public void setChildListener(BiConsumer<Partition, Lineage> only) {
-        childListener = only;
+        partitions.setChildListener(only);
     }
 
     /// Passes the saved layout to the shard, after all partitions were added.
     public void placeBeforeStart(ClusterLayout saved) {
-        place(saved, System.nanoTime());
+        partitions.place(saved, shard, System.nanoTime());
     }
 
     /// Passes a layout to the shard, and updates the routing hints. Repeating it keeps them fresh.
     public void place(ClusterLayout newest) {
-        submit((_, now) -> place(newest, now));
-    }
-
-    private void place(ClusterLayout next, long now) {
-        if (next.isNewerThan(layout)) {
-            layout = next;
-            layoutVersion = Math.max(layoutVersion + 1, next.version());
-            addChildren(next.lineage());
-        } else if (!next.equals(layout)) {
-            return;
-        }
-        SortedMap<PartitionId, List<NodeId>> nodes = new TreeMap<>(next.placements());
-        nodes.keySet().retainAll(partitions.keySet());
-        partitions.forEach(
-                (id, partition) -> partition.place(next.nodesOf(id), shard.remoteCoordinator(id)));
-        shard.onLayout(layoutVersion, nodes, next.lineage(), now);
-    }
-
-    private void addChildren(Lineage lineage) {
-        for (PartitionId id : lineage.partitions()) {
-            List<Partition> parents =
-                    lineage.parentsOf(id).stream()
-                            .flatMap(parent -> Stream.ofNullable(partitions.get(parent)))
-                            .toList();
-            if (!parents.isEmpty() && !partitions.containsKey(id)) {
-                Partition child = Partition.childOf(parents, id, lineage.slotsOf(id));
-                partitions.put(id, child);
-                childListener.accept(child, lineage);
-            }
-        }
+        submit((_, now) -> partitions.place(newest, shard, now));
     }
 
     /// Lets this node take part in the first start of an added partition, see [Shard#found].
@@ -423,7 +386,7 @@ public final class ShardLoop implements Ports {
         boolean writes = !storageFailed && bucket.isDirty();
         if (writes) {
             // Acknowledgements in this turn have confirmed earlier writes.
-            if (begun.isEmpty()) {
+            if (!partitions.hasNewChild()) {
                 runAll(answers);
             }
             sync();
@@ -434,16 +397,7 @@ public final class ShardLoop implements Ports {
             replicationMemory.take(used - bytesInUse);
             bytesInUse = used;
         }
-        if (!published.isEmpty()) {
-            published.forEach(this::onPublished);
-            published.clear();
-        }
-        if (!begun.isEmpty()) {
-            // Readers move on to a child as soon as it has begun, so its state comes first.
-            begun.forEach(Partition::onBegun);
-            begun.forEach(child -> child.parents().forEach(Partition::notifyListener));
-            begun.clear();
-        }
+        partitions.finishTurn(shard, storageFailed);
         runAll(answers);
         runAll(afterTurn);
         traces.afterTurn(turnTimes, writes && !storageFailed);
@@ -462,19 +416,6 @@ public final class ShardLoop implements Ports {
             tasks.get(i).run();
         }
         tasks.clear();
-    }
-
-    private void onPublished(Partition partition) {
-        if (partition.published().role() != Role.NONE) {
-            // Before the first layout, only a deleted or drained replica counts as a learner.
-            if (layout != null || partition.isLearner() || !partition.published().readable()) {
-                partition.setLearner(!shard.isMember(partition.id()));
-            }
-            if (!partition.isLocal() && !storageFailed) {
-                partition.onOpened(bucket.open(partition.id()).reader());
-            }
-        }
-        partition.notifyListener();
     }
 
     private void sync() {
@@ -564,35 +505,12 @@ public final class ShardLoop implements Ports {
 
     @Override
     public void published(PartitionId id, PartitionView state) {
-        Partition partition = partitions.get(id);
-        if (partition != null) {
-            partition.publish(state);
-            published.add(partition);
-        }
+        partitions.onPublished(id, state);
     }
 
     @Override
     public void record(EngineEvent event) {
-        if (event instanceof EngineEvent.Forwarded forwarded) {
-            Partition partition = partitions.get(forwarded.partition());
-            if (partition != null && !partition.isLocal()) {
-                partition.onForwarded(forwarded.to());
-            }
-        } else if (event instanceof EngineEvent.LockOverdue overdue) {
-            Partition partition = partitions.get(overdue.partition());
-            if (partition != null) {
-                partition.onLockOverdue(overdue.lock());
-            }
-        } else if (event instanceof EngineEvent.Begun(PartitionId child)
-                && partitions.containsKey(child)) {
-            begun.add(partitions.get(child));
-        } else if (event instanceof EngineEvent.ReplicaRemoved removed) {
-            Partition partition = partitions.get(removed.partition());
-            if (partition != null) {
-                partition.onRemoved();
-                published.add(partition);
-            }
-        }
+        partitions.onEvent(event);
         listener.onEvent(this, event);
     }
 }

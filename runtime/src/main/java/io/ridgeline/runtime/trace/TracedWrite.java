@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.trace;
 
+import io.ridgeline.runtime.cluster.PeerMessageType;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
@@ -11,14 +12,13 @@ import java.util.UUID;
 /// The trace context of a write. It travels to other nodes just ahead of the write, in a message of
 /// its own, so that neither the engine nor the log has to carry it (decision 26).
 ///
-/// Layout: u8 `0x54`, u32 partition, string partition key, event id, string traceparent.
+/// Layout: u8 [PeerMessageType#TRACE], u32 partition, string partition key, event id, string
+/// traceparent.
 ///
 /// @param eventId the id of the first event, by which a node recognises the write in its log
 /// @param traceparent the parent span, as in W3C Trace Context
 public record TracedWrite(
         PartitionId partition, String partitionKey, UUID eventId, String traceparent) {
-    /// The first byte of the message.
-    public static final int KIND = 0x54;
 
     /// {@return the context of a client's transaction}
     public static TracedWrite of(
@@ -39,8 +39,7 @@ public record TracedWrite(
     ///
     /// @param parent the span of this node
     public ByteBuffer encode(WriteSpan parent) {
-        ByteWriter out = new ByteWriter(128);
-        out.u8(KIND);
+        ByteWriter out = PeerMessageType.TRACE.begin(128);
         out.u32(partition.value());
         out.string(partitionKey);
         out.uuid(eventId);

@@ -15,7 +15,7 @@ import java.util.Arrays;
 
 /// Parses names: text of limited length without control characters. Names that begin with `$` are
 /// reserved for the system.
-final class NameParser {
+public final class NameParser {
     private static final int TAG_KEY_BYTES_MAX = 256;
     private static final int TAG_VALUE_BYTES_MAX = 1_024;
 
@@ -33,32 +33,32 @@ final class NameParser {
         private String text = "";
     }
 
-    NameParser(ProtoReader in, byte[] message, int bytesMax) {
+    public NameParser(ProtoReader in, byte[] message, int bytesMax) {
         this.in = in;
         this.message = message;
         this.bytesMax = bytesMax;
     }
 
-    String stream() {
+    public String stream() {
         return recent(streams, "events.stream");
     }
 
-    String type() {
+    public String type() {
         return recent(types, "events.type");
     }
 
     /// {@return a stream id or a type}
-    String name(String field) {
+    public String name(String field) {
         return name(field, "ridgeline.limits.name-bytes", bytesMax);
     }
 
     /// {@return the key; empty if the stream id is the key}
-    String partitionKey() {
+    public String partitionKey() {
         return name("partition_key");
     }
 
     /// Parses the `Tag` message in the current field.
-    Tag tag(String keyField, String valueField) {
+    public Tag tag(String keyField, String valueField) {
         String key = "";
         String value = "";
         int outer = in.enter();
@@ -109,7 +109,7 @@ final class NameParser {
     }
 
     /// {@return text that may begin with `$`}
-    String text(String field, String limit, int max) {
+    public String text(String field, String limit, int max) {
         return text(field, limit, max, in.size());
     }
 

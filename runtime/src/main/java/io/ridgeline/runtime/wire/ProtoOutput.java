@@ -70,7 +70,7 @@ public final class ProtoOutput {
         }
     }
 
-    void number(int field, long value) {
+    public void number(int field, long value) {
         if (value != 0) {
             ensure(2 * VARINT_BYTES_MAX);
             tag(field, VARINT);
@@ -83,19 +83,19 @@ public final class ProtoOutput {
         bytes[at++] = (byte) (field << 3 | wireType);
     }
 
-    void unsigned(int field, int value) {
+    public void unsigned(int field, int value) {
         number(field, value & 0xFFFFFFFFL);
     }
 
-    void zigzag(int field, long value) {
+    public void zigzag(int field, long value) {
         number(field, value << 1 ^ value >> 63);
     }
 
-    void flag(int field, boolean value) {
+    public void flag(int field, boolean value) {
         number(field, value ? 1 : 0);
     }
 
-    void text(int field, String value) {
+    public void text(int field, String value) {
         if (value.isEmpty()) {
             return;
         }
@@ -114,21 +114,21 @@ public final class ProtoOutput {
         }
     }
 
-    void sized(int field, byte[] value) {
+    public void sized(int field, byte[] value) {
         sizedHeader(field, value.length);
         System.arraycopy(value, 0, bytes, at, value.length);
         at += value.length;
     }
 
     /// Adds fields that are encoded already.
-    void raw(byte[] fields) {
+    public void raw(byte[] fields) {
         ensure(fields.length);
         System.arraycopy(fields, 0, bytes, at, fields.length);
         at += fields.length;
     }
 
     /// Discards the bytes from an earlier [#position] on.
-    void rewind(int position) {
+    public void rewind(int position) {
         at = position;
     }
 
@@ -144,7 +144,7 @@ public final class ProtoOutput {
         return bytes;
     }
 
-    int position() {
+    public int position() {
         return at;
     }
 
@@ -156,14 +156,14 @@ public final class ProtoOutput {
     ///
     /// @param guess about how long it becomes; a wrong one costs a move of its bytes
     /// @return what [#end] needs
-    int begin(int field, int guess) {
+    public int begin(int field, int guess) {
         ensure(2 * VARINT_BYTES_MAX + guess);
         tag(field, SIZED);
         at += ByteWriter.varintBytes(guess);
         return at;
     }
 
-    void end(int begun, int guess) {
+    public void end(int begun, int guess) {
         int length = at - begun;
         int shift = ByteWriter.varintBytes(length) - ByteWriter.varintBytes(guess);
         if (shift != 0) {

@@ -27,7 +27,7 @@ public final class QueryParser {
     private int items;
     private int terms;
 
-    QueryParser(ProtoReader in, NameParser names) {
+    public QueryParser(ProtoReader in, NameParser names) {
         this.in = in;
         this.names = names;
     }
@@ -43,7 +43,7 @@ public final class QueryParser {
     }
 
     /// Parses the message that the input is in.
-    Query parse() {
+    public Query parse() {
         List<Query.Item> parsed = new ArrayList<>(1);
         for (int field = in.field(); field != 0; field = in.field()) {
             if (field != ITEMS_FIELD_NUMBER) {

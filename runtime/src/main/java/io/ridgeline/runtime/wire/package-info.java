@@ -1,4 +1,4 @@
-/// Converts between protobuf bytes and transactions, without intermediate objects.
+/// Reads and writes protobuf bytes, without intermediate objects.
 @NullMarked
 package io.ridgeline.runtime.wire;
 

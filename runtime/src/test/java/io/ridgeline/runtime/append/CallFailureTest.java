@@ -8,15 +8,20 @@ import io.grpc.Status;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendStreamRequest;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.append.message.AppendLimits;
+import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.call.UnreadResponses;
+import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.remote.RemoteSettings;
-import io.ridgeline.runtime.schema.SchemaRegistry;
-import io.ridgeline.runtime.wire.AppendLimits;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.RecordingServerCall;
+import io.ridgeline.spi.NodeId;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,17 +34,20 @@ class CallFailureTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final Call call = new Call();
-    private final AppendRouter appends =
-            new AppendRouter(
-                    () -> null,
+    private final NodeContext node =
+            new NodeContext(new NodeId("a"), () -> null, new Addresses(_ -> ""));
+    private final AppendSteps steps =
+            new AppendSteps(
                     new AppendLimits(1_000, 1_000, 10, 100, 10, 1_000, 1_000),
-                    node -> "",
-                    new RemoteNodes(new RemoteSettings(SECOND, 1, 1, SECOND, 10, 0.5, SECOND, 1)),
-                    new UnreadResponses(new MemoryShare(1_000)),
-                    new SchemaRegistry("off", new MemoryShare(1_000)).validator(),
-                    new MemoryShare(1_000),
                     10,
-                    1_000);
+                    1_000,
+                    new NoCheck(),
+                    new AppendRouter(
+                            node,
+                            new RemoteNodes(
+                                    new RemoteSettings(SECOND, 1, 1, SECOND, 10, 0.5, SECOND, 1)),
+                            new AdmissionControl(new MemoryShare(1_000))),
+                    node.addresses());
 
     private Context context = Context.ROOT;
 
@@ -55,7 +63,7 @@ class CallFailureTest {
 
     @Test
     void anInternalErrorEndsAnAppendCall() {
-        var listener = appends.append(call, Long.MAX_VALUE);
+        var listener = new AppendCall(call, steps, Long.MAX_VALUE).start();
         listener.onMessage(REQUEST.toByteArray());
         listener.onHalfClose();
 
@@ -64,7 +72,13 @@ class CallFailureTest {
 
     @Test
     void anInternalErrorEndsAnAppendStreamCall() {
-        var listener = appends.appendStream(call, Long.MAX_VALUE);
+        var listener =
+                new AppendStreamCall(
+                                call,
+                                steps,
+                                new UnreadResponses(new MemoryShare(1_000)),
+                                Long.MAX_VALUE)
+                        .start();
         listener.onMessage(
                 AppendStreamRequest.newBuilder().addAppends(REQUEST).build().toByteArray());
 
@@ -74,7 +88,7 @@ class CallFailureTest {
     @Test
     void aCancelledCallIsNotClosedAgain() {
         call.cancelled = true;
-        var listener = appends.append(call, Long.MAX_VALUE);
+        var listener = new AppendCall(call, steps, Long.MAX_VALUE).start();
         listener.onMessage(REQUEST.toByteArray());
         listener.onHalfClose();
 
@@ -107,6 +121,18 @@ class CallFailureTest {
         @Override
         public boolean isCancelled() {
             return cancelled;
+        }
+    }
+
+    private static final class NoCheck implements AppendCheck {
+        @Override
+        public boolean isNeeded(List<ParsedAppend> appends) {
+            return false;
+        }
+
+        @Override
+        public CompletableFuture<List<ParsedAppend>> check(List<ParsedAppend> appends) {
+            throw new AssertionError("unexpected check");
         }
     }
 }

@@ -36,6 +36,10 @@ class PeersTest {
     private final Map<NodeId, Hello> sent = new TreeMap<>();
     private final List<ConfigurationException> rejections = new ArrayList<>();
 
+    private static Founding foundingOf(Peers peers) {
+        return new Founding(peers, peers.hello(peers.self()).orElseThrow().founding());
+    }
+
     private Peers peers(FoundingFacts wanted) {
         return peers("n1", wanted);
     }
@@ -44,10 +48,10 @@ class PeersTest {
         Peers peers =
                 new Peers(
                         hello(self, wanted, null),
-                        wanted,
                         (to, message) -> sent.put(to, Hello.decode(message)));
         peers.setMembers(List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3")));
         peers.onRejected(rejections::add);
+
         return peers;
     }
 
@@ -84,7 +88,7 @@ class PeersTest {
         @Test
         void learnsItsLatestStartFromItsPeers() throws Exception {
             Map<NodeId, ByteBuffer> said = new TreeMap<>();
-            Peers second = new Peers(hello("n2", THREE, null), THREE, said::put);
+            Peers second = new Peers(hello("n2", THREE, null), said::put);
             NodeId self = new NodeId("n1");
             second.setMembers(List.of(self, new NodeId("n2")));
             Incarnation ahead = new Incarnation(self, 9_000);
@@ -103,7 +107,7 @@ class PeersTest {
         void takesTheRecordOfAPeer() throws Exception {
             Peers peers = peers(THREE);
             recorded(peers, "n3", THREE);
-            assertThat(peers.awaitRecord(LONG, waited -> {}).orElseThrow().record())
+            assertThat(foundingOf(peers).awaitRecord(LONG, waited -> {}).orElseThrow().record())
                     .isEqualTo(ClusterRecord.initial(ID, THREE));
         }
 
@@ -113,7 +117,7 @@ class PeersTest {
             CompletableFuture<Boolean> founds =
                     CompletableFuture.supplyAsync(() -> {
                         try {
-                            return peers.awaitRecord(LONG, waited -> {}).isEmpty();
+                            return foundingOf(peers).awaitRecord(LONG, waited -> {}).isEmpty();
                         } catch (InterruptedException e) {
                             throw new IllegalStateException(e);
                         }
@@ -132,7 +136,7 @@ class PeersTest {
                 forming(peers, "n3", mayFound ? THREE.withoutMembers() : THREE);
                 // Only a node that waits notices the interrupt.
                 Thread.currentThread().interrupt();
-                assertThatThrownBy(() -> peers.awaitRecord(LONG, waited -> {}))
+                assertThatThrownBy(() -> foundingOf(peers).awaitRecord(LONG, waited -> {}))
                         .isInstanceOf(InterruptedException.class);
             }
         }
@@ -144,7 +148,8 @@ class PeersTest {
             ClusterRecord record = ClusterRecord.initial(ID, THREE);
             ClusterLayout layout = ClusterLayout.founding(record).withNextVersion(0);
             announce(peers, "n2", record, layout);
-            assertThat(peers.awaitRecord(LONG, waited -> {}).map(Hello::layout)).contains(layout);
+            assertThat(foundingOf(peers).awaitRecord(LONG, waited -> {}).map(Hello::layout))
+                    .contains(layout);
 
             peers.setRecord(record);
             announce(
@@ -172,7 +177,8 @@ class PeersTest {
             CompletableFuture<Optional<Hello>> answer =
                     CompletableFuture.supplyAsync(() -> {
                         try {
-                            return peers.awaitRecord(MOMENT, waited -> silences.countDown());
+                            return foundingOf(peers)
+                                    .awaitRecord(MOMENT, waited -> silences.countDown());
                         } catch (InterruptedException e) {
                             throw new IllegalStateException(e);
                         }
@@ -193,7 +199,8 @@ class PeersTest {
             CompletableFuture<Optional<Hello>> answer =
                     CompletableFuture.supplyAsync(() -> {
                         try {
-                            return peers.awaitRecord(MOMENT, waited -> silences.countDown());
+                            return foundingOf(peers)
+                                    .awaitRecord(MOMENT, waited -> silences.countDown());
                         } catch (InterruptedException e) {
                             throw new IllegalStateException(e);
                         }
@@ -208,7 +215,7 @@ class PeersTest {
         void refusesARecordThatItsConfigurationContradicts() {
             Peers peers = peers(OTHER);
             recorded(peers, "n2", THREE);
-            assertThatThrownBy(() -> peers.awaitRecord(LONG, waited -> {}))
+            assertThatThrownBy(() -> foundingOf(peers).awaitRecord(LONG, waited -> {}))
                     .isInstanceOf(ConfigurationException.class)
                     .hasMessageContaining("ridgeline.partitions = \"16\": expected 32")
                     .hasMessageContaining("n2");
@@ -219,7 +226,7 @@ class PeersTest {
             Peers peers = peers(OTHER);
             forming(peers, "n2", THREE);
             forming(peers, "n3", THREE);
-            assertThatThrownBy(() -> peers.awaitRecord(LONG, waited -> {}))
+            assertThatThrownBy(() -> foundingOf(peers).awaitRecord(LONG, waited -> {}))
                     .isInstanceOf(ConfigurationException.class)
                     .hasMessageContaining("partitions 16 here and 32 there");
         }
@@ -229,7 +236,7 @@ class PeersTest {
             Peers peers = peers(THREE);
             forming(peers, "n2", OTHER);
             forming(peers, "n3", THREE);
-            assertThat(peers.awaitRecord(LONG, waited -> {})).isEmpty();
+            assertThat(foundingOf(peers).awaitRecord(LONG, waited -> {})).isEmpty();
         }
     }
 
@@ -371,7 +378,7 @@ class PeersTest {
                                     .hasMessageContaining("node n2 speaks 7 to 9, node n3 speaks 8")
                                     .hasMessageContaining("start a release of Ridgeline here")
                                     .hasMessageContaining("docs/operating/upgrade.md"));
-            assertThatThrownBy(() -> peers.awaitRecord(LONG, waited -> {}))
+            assertThatThrownBy(() -> foundingOf(peers).awaitRecord(LONG, waited -> {}))
                     .isInstanceOf(ConfigurationException.class);
         }
 
@@ -407,7 +414,7 @@ class PeersTest {
             peers.setMembers(FOUR);
             forming(peers, "n2", THREE);
             forming(peers, "n3", THREE);
-            assertThat(peers.awaitRecord(LONG, waited -> {})).isEmpty();
+            assertThat(foundingOf(peers).awaitRecord(LONG, waited -> {})).isEmpty();
             peers.setRecord(ClusterRecord.initial(ID, THREE));
             assertThat(sentRecord("n4")).contains(ClusterRecord.initial(ID, THREE));
         }
@@ -448,7 +455,7 @@ class PeersTest {
     void theEncodingOfAHelloOnlyGrows() {
         FoundingFacts founding = founding("c", 2, 2, 2, "a", "b");
         ByteBuffer encoded = hello("a", founding, null).encode();
-        assertThat(Hello.isHello(encoded)).isTrue();
+        assertThat(PeerMessageType.of(encoded)).isEqualTo(PeerMessageType.HELLO);
         byte[] bytes = new byte[encoded.remaining()];
         encoded.duplicate().get(bytes);
         assertThat(HexFormat.of().formatHex(bytes))

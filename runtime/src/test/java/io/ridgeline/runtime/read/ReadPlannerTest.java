@@ -15,6 +15,8 @@ import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.QuorumInUse;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.engine.state.SkippedEvents;
+import io.ridgeline.runtime.read.position.LocalPartitions;
+import io.ridgeline.runtime.read.position.Positions;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
@@ -45,8 +47,9 @@ class ReadPlannerTest {
                     QuietLoop.CLUSTER,
                     List.of(loop.add(FIRST, REPLICAS), loop.add(SECOND, REPLICAS)),
                     slot -> slot % 2 == 0 ? FIRST : SECOND);
-    private final ReadPlanner planner =
-            new ReadPlanner(() -> partitions, node -> node + ".example.org:8080");
+    private final LocalPartitions local = new LocalPartitions(QuietLoop.context(partitions));
+    private final Positions positions = new Positions(local);
+    private final ReadPlanner planner = new ReadPlanner(local);
 
     private static PartitionPosition at(int partition, int history, long sequence) {
         return PartitionPosition.newBuilder()
@@ -77,13 +80,13 @@ class ReadPlannerTest {
 
     @Test
     void anEmptyListSelectsAllPartitionsAndDuplicatesAreIgnored() {
-        assertThat(planner.partitions(List.of()))
+        assertThat(local.partitions(List.of()))
                 .extracting(Partition::id)
                 .containsExactly(FIRST, SECOND);
-        assertThat(planner.partitions(List.of(1, 0, 1)))
+        assertThat(local.partitions(List.of(1, 0, 1)))
                 .extracting(Partition::id)
                 .containsExactly(FIRST, SECOND);
-        assertRefused(ErrorCode.NOT_FOUND, () -> planner.partitions(List.of(2)));
+        assertRefused(ErrorCode.NOT_FOUND, () -> local.partitions(List.of(2)));
     }
 
     @Test
@@ -94,7 +97,7 @@ class ReadPlannerTest {
                         .addPartitions(at(1, 99, 18))
                         .build();
 
-        assertThat(planner.sequences("after", position, planner.partitions(List.of(0))))
+        assertThat(positions.sequences("after", position, local.partitions(List.of(0))))
                 .isEqualTo(Map.of(FIRST, 17L));
     }
 
@@ -110,17 +113,6 @@ class ReadPlannerTest {
     @Test
     void aPositionOfANewerHistoryIsLeftToAnotherReplica() {
         assertRefused(ErrorCode.NOT_READY, () -> sequences(local(0), 7, 17));
-    }
-
-    @Test
-    void aSubscriptionDoesNotCarryItsPositionIntoAnotherHistory() {
-        Partition partition = local(0);
-        SubscribedPartition subscribed = SubscribedPartition.after(partition, null, 30);
-
-        QuietLoop.publish(partition, local(7, new Fork(0, 7, 17, 0, "")).published());
-
-        assertThat(subscribed.reportPosition()).isEqualTo(at(0, 0, 30));
-        assertRefused(ErrorCode.NOT_READY, subscribed::mayHaveNewEvents);
     }
 
     /// {@return a partition that this node has, too}
@@ -153,7 +145,7 @@ class ReadPlannerTest {
             Partition partition, int history, long sequence) {
         PartitionTable table =
                 new PartitionTable(QuietLoop.CLUSTER, List.of(partition), _ -> FIRST);
-        return new ReadPlanner(() -> table, _ -> "")
+        return new Positions(new LocalPartitions(QuietLoop.context(table)))
                 .sequences(
                         "after",
                         Position.newBuilder().addPartitions(at(0, history, sequence)).build(),
@@ -164,10 +156,10 @@ class ReadPlannerTest {
     void aPositionOfAnotherClusterIsRefused() {
         Position otherCluster =
                 Position.newBuilder().setClusterId(ByteString.copyFrom(new byte[16])).build();
-        Collection<Partition> all = planner.partitions(List.of());
+        Collection<Partition> all = local.partitions(List.of());
 
         assertRefused(
-                ErrorCode.HISTORY_MISMATCH, () -> planner.sequences("after", otherCluster, all));
+                ErrorCode.HISTORY_MISMATCH, () -> positions.sequences("after", otherCluster, all));
     }
 
     @Test
@@ -204,7 +196,7 @@ class ReadPlannerTest {
                         .setClusterId(ByteString.copyFrom(new byte[16]))
                         .addPartitions(at(0, history, sequence))
                         .build();
-        return new ReadPlanner(() -> table, _ -> "")
+        return new Positions(new LocalPartitions(QuietLoop.context(table)))
                 .sequences("after", position, List.of(partition));
     }
 }

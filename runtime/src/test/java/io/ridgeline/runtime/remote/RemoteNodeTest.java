@@ -10,6 +10,7 @@ import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Indeterminate;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.request.Expectation;
+import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.remote.RemoteNode.Kind;
 import io.ridgeline.runtime.remote.RemoteNode.Outcome;
@@ -60,7 +61,7 @@ class RemoteNodeTest {
     }
 
     private static @Nullable Refusal begin(ForwardedAppend forward) {
-        return forward.admit(node -> node + ".example.org:8080");
+        return forward.admit(new Addresses(node -> node + ".example.org:8080"));
     }
 
     private static Refusal refused(ForwardedAppend forward) {

@@ -6,13 +6,14 @@ import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Schema;
+import io.ridgeline.runtime.append.message.AppendLimits;
+import io.ridgeline.runtime.append.message.AppendRequestParser;
+import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.read.InternalEvent;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.wire.AppendLimits;
-import io.ridgeline.runtime.wire.AppendRequestParser;
-import io.ridgeline.runtime.wire.ParsedAppend;
+import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.schema.ParsedSchema;
@@ -53,14 +54,16 @@ class SchemaValidatorTest {
 
     private final List<InternalEvent> stream = new CopyOnWriteArrayList<>();
     private final AtomicInteger reads = new AtomicInteger();
-    private final RegistryCache cache = new RegistryCache(this::read);
+    private final NodeThreads threads = new NodeThreads();
+    private final RegistryCache cache = new RegistryCache(this::read, threads);
     private final MemoryShare memory = new MemoryShare(10_000);
     private volatile boolean hasQuorum = true;
     private volatile boolean hasReplica = true;
 
     @AfterEach
     void close() {
-        cache.close();
+        threads.stopTimers();
+        threads.stopPools();
     }
 
     private RegistryPage read(RegistryPage.Request request) {
@@ -97,7 +100,11 @@ class SchemaValidatorTest {
 
     private SchemaValidator validator(SchemaValidator.Mode mode) {
         return new SchemaValidator(
-                mode, cache, () -> new SchemaFormats(Map.of("equality", EQUALITY)), memory);
+                mode,
+                cache,
+                () -> new SchemaFormats(Map.of("equality", EQUALITY)),
+                memory,
+                threads);
     }
 
     private static List<ParsedAppend> append(String type, int schemaId, String data) {

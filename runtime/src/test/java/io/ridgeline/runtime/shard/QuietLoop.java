@@ -12,7 +12,9 @@ import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.trace.PhaseTimes;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
@@ -206,5 +208,13 @@ public final class QuietLoop {
 
         @Override
         public void onLoopFailed(ShardLoop loop, Throwable failure) {}
+    }
+
+    /// {@return the context of node `a` with some partitions}
+    public static NodeContext context(PartitionTable partitions) {
+        return new NodeContext(
+                new NodeId("a"),
+                () -> partitions,
+                new Addresses(node -> node + ".example.org:8080"));
     }
 }

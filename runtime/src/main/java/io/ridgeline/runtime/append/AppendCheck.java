@@ -1,0 +1,16 @@
+package io.ridgeline.runtime.append;
+
+import io.ridgeline.runtime.append.message.ParsedAppend;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// A check of appends before they are routed, by a feature that this one does not know.
+public interface AppendCheck {
+    /// {@return whether some appends must pass [#check]} Does not block.
+    boolean isNeeded(List<ParsedAppend> appends);
+
+    /// Checks the appends of one message on another thread.
+    ///
+    /// @return the appends in the same order, of which some may be refused or have a mismatch
+    CompletableFuture<List<ParsedAppend>> check(List<ParsedAppend> appends);
+}

@@ -1,0 +1,263 @@
+package io.ridgeline.runtime.append.message;
+
+import static io.ridgeline.api.v1.AppendRequest.CONDITIONS_FIELD_NUMBER;
+import static io.ridgeline.api.v1.AppendRequest.EVENTS_FIELD_NUMBER;
+import static io.ridgeline.api.v1.AppendRequest.PARTITION_KEY_FIELD_NUMBER;
+import static io.ridgeline.api.v1.AppendRequest.TIMEOUT_MILLIS_FIELD_NUMBER;
+import static io.ridgeline.api.v1.AppendRequest.TRACEPARENT_FIELD_NUMBER;
+import static io.ridgeline.api.v1.AppendRequest.TRIM_FIELD_NUMBER;
+import static io.ridgeline.api.v1.AppendStreamRequest.APPENDS_FIELD_NUMBER;
+
+import io.ridgeline.api.v1.AppendAcrossRequest;
+import io.ridgeline.api.wire.ProtoReader;
+import io.ridgeline.engine.request.TransactionStep;
+import io.ridgeline.engine.transaction.MultiKeyTransaction;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.NameParser;
+import io.ridgeline.spi.event.NewEvent;
+import io.ridgeline.spi.event.Transaction;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Parses `AppendRequest` and `AppendStreamRequest` messages into encoded transactions, and checks
+/// all limits. Each instance parses one message.
+public final class AppendRequestParser {
+
+    private static final int TRACEPARENT_BYTES_MAX = 128;
+
+    private final AppendLimits limits;
+    private final ProtoReader in;
+    private final NewEventParser events;
+    private final NameParser names;
+    private final long nowMicros;
+
+    /// Whether the requests are the parts of a transaction over several keys.
+    private boolean areParts;
+
+    private AppendRequestParser(byte[] message, AppendLimits limits, long nowMicros) {
+        this.limits = limits;
+        this.nowMicros = nowMicros;
+        in = new ProtoReader(message, 0, message.length);
+        names = new NameParser(in, message, limits.nameBytesMax());
+        events = new NewEventParser(in, names, limits, nowMicros);
+    }
+
+    /// Parses an `AppendStreamRequest`.
+    ///
+    /// @param message must not be changed afterwards
+    /// @param appendsMax the maximum number of appends
+    /// @return one element for each append, in order
+    /// @throws MalformedProtoException if the bytes are not such a message
+    /// @throws RefusedException if there are too many appends
+    public static List<ParsedAppend> parseStreamRequest(
+            byte[] message, int appendsMax, AppendLimits limits, long nowMicros) {
+        AppendRequestParser reader = new AppendRequestParser(message, limits, nowMicros);
+        List<ParsedAppend> appends = new ArrayList<>();
+        ProtoReader in = reader.in;
+        for (int field = in.field(); field != 0; field = in.field()) {
+            if (field == APPENDS_FIELD_NUMBER) {
+                if (appends.size() == appendsMax) {
+                    throw new RefusedException(
+                            Refusal.tooLarge(
+                                    "appends",
+                                    "ridgeline.limits.call-appends",
+                                    "count",
+                                    appends.size() + 1L,
+                                    appendsMax));
+                }
+                int outer = in.enter();
+                int appendEnd = in.end();
+                appends.add(reader.parseAppend());
+                in.leave(outer, appendEnd);
+            } else {
+                in.skip();
+            }
+        }
+        return appends;
+    }
+
+    /// Parses an `AppendRequest`.
+    ///
+    /// @param message must not be changed afterwards
+    /// @throws MalformedProtoException if the bytes are not such a message
+    public static ParsedAppend parseRequest(byte[] message, AppendLimits limits, long nowMicros) {
+        return new AppendRequestParser(message, limits, nowMicros).parseAppend();
+    }
+
+    /// The content of an `AppendAcrossRequest`.
+    ///
+    /// @param parts all of them are valid
+    public record ParsedParts(List<ParsedAppend> parts, long timeoutMillis) {}
+
+    /// Parses an `AppendAcrossRequest`.
+    ///
+    /// @throws MalformedProtoException if the bytes are not such a message
+    /// @throws RefusedException if a part is invalid
+    public static ParsedParts parseParts(byte[] message, AppendLimits limits, long nowMicros) {
+        AppendRequestParser parser = new AppendRequestParser(message, limits, nowMicros);
+        parser.areParts = true;
+        parser.requireSize("parts", message.length);
+        ProtoReader in = parser.in;
+        List<ParsedAppend> parts = new ArrayList<>();
+        long timeoutMillis = 0;
+        for (int field = in.field(); field != 0; field = in.field()) {
+            switch (field) {
+                case AppendAcrossRequest.PARTS_FIELD_NUMBER -> {
+                    if (parts.size() == MultiKeyTransaction.PARTS_MAX) {
+                        throw new RefusedException(
+                                Refusal.tooLarge(
+                                        "parts",
+                                        "fixed",
+                                        "count",
+                                        parts.size() + 1L,
+                                        parts.size()));
+                    }
+                    int outer = in.enter();
+                    parts.add(parser.parseFields(in.remaining()));
+                    in.leave(outer);
+                }
+                case AppendAcrossRequest.TIMEOUT_MILLIS_FIELD_NUMBER -> timeoutMillis = in.number();
+                default -> in.skip();
+            }
+        }
+        return new ParsedParts(parts, parser.timeoutMillis(timeoutMillis));
+    }
+
+    private ParsedAppend parseAppend() {
+        int bytes = in.remaining();
+        try {
+            return parseFields(bytes);
+        } catch (RefusedException e) {
+            return ParsedAppend.refused(e.refusal(), bytes);
+        }
+    }
+
+    private ParsedAppend parseFields(int bytes) {
+        String partitionKey = "";
+        ConditionParser conditions = null;
+        TrimRequest trim = null;
+        List<NewEvent> read = new ArrayList<>(1);
+        long timeoutMillis = 0;
+        String traceparent = "";
+        for (int field = in.field(); field != 0; field = in.field()) {
+            switch (field) {
+                case PARTITION_KEY_FIELD_NUMBER -> partitionKey = names.partitionKey();
+                case CONDITIONS_FIELD_NUMBER -> {
+                    if (conditions == null) {
+                        conditions = new ConditionParser(in, names);
+                    }
+                    conditions.parse();
+                }
+                case TRIM_FIELD_NUMBER -> trim = TrimRequest.parse(in, names);
+                case EVENTS_FIELD_NUMBER -> {
+                    if (read.size() == limits.transactionEventsMax()) {
+                        throw new RefusedException(
+                                Refusal.tooLarge(
+                                        "events",
+                                        "ridgeline.limits.transaction-events",
+                                        "count",
+                                        read.size() + 1L,
+                                        limits.transactionEventsMax()));
+                    }
+                    int outer = in.enter();
+                    read.add(events.parse(read.size()));
+                    in.leave(outer);
+                }
+                case TIMEOUT_MILLIS_FIELD_NUMBER -> timeoutMillis = in.number();
+                case TRACEPARENT_FIELD_NUMBER -> traceparent = parseTraceparent();
+                default -> in.skip();
+            }
+        }
+        if (trim != null && (areParts || !read.isEmpty())) {
+            throw invalid("trim", "cannot be combined with events, or with other partition keys");
+        }
+        Transaction transaction =
+                trim == null
+                        ? transaction(partitionKey, read)
+                        : trim.toTransaction(partitionKey, nowMicros);
+        return toParsedAppend(transaction, conditions, timeoutMillis, traceparent, bytes);
+    }
+
+    private String parseTraceparent() {
+        ByteBuffer text = in.bytes();
+        return text.remaining() > TRACEPARENT_BYTES_MAX
+                ? ""
+                : StandardCharsets.US_ASCII.decode(text).toString();
+    }
+
+    private Transaction transaction(String givenKey, List<NewEvent> read) {
+        if (read.isEmpty() && areParts && !givenKey.isEmpty()) {
+            return TransactionStep.withoutEvents(givenKey, UUID.randomUUID());
+        }
+        if (read.isEmpty()) {
+            throw invalid("events", "is empty");
+        }
+        if (!givenKey.isEmpty()) {
+            return Transaction.of(givenKey, read);
+        }
+        String stream = read.getFirst().stream();
+        for (NewEvent event : read) {
+            if (!event.stream().equals(stream)) {
+                throw invalid(
+                        "partition_key",
+                        "is needed for events of several streams, here \"%s\" and \"%s\""
+                                .formatted(stream, event.stream()));
+            }
+        }
+        return Transaction.of(stream, read);
+    }
+
+    private ParsedAppend toParsedAppend(
+            Transaction transaction,
+            @Nullable ConditionParser conditions,
+            long timeoutMillis,
+            String traceparent,
+            int bytes) {
+
+        String key = transaction.partitionKey();
+        // Conditions are forwarded to the coordinator together with the transaction.
+        long totalBytes =
+                transaction.lengthBytes() + (conditions == null ? 0 : conditions.bytes(key));
+        requireSize("events", totalBytes);
+        return new ParsedAppend(
+                transaction,
+                conditions == null ? List.of() : conditions.conditions(key),
+                conditions == null ? null : conditions.cluster(),
+                timeoutMillis(timeoutMillis),
+                Math.max(bytes, transaction.lengthBytes()),
+                traceparent,
+                null,
+                null);
+    }
+
+    private long timeoutMillis(long given) {
+        if (given == 0) {
+            return limits.timeoutMillis();
+        }
+        // A client with more patience repeats the append when this time is up.
+        return Long.compareUnsigned(given, limits.timeoutMillisMax()) > 0
+                ? limits.timeoutMillisMax()
+                : given;
+    }
+
+    private void requireSize(String field, long bytes) {
+        if (bytes > limits.transactionBytesMax()) {
+            throw new RefusedException(
+                    Refusal.tooLarge(
+                            field,
+                            "ridgeline.limits.transaction-bytes",
+                            "bytes",
+                            bytes,
+                            limits.transactionBytesMax()));
+        }
+    }
+
+    private static RefusedException invalid(String field, String problem) {
+        return new RefusedException(Refusal.invalid(field, problem));
+    }
+}

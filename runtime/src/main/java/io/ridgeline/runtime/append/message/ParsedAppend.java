@@ -1,0 +1,53 @@
+package io.ridgeline.runtime.append.message;
+
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.spi.event.Transaction;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// An append request after parsing. Either the transaction or the refusal is set.
+///
+/// @param transaction the encoded transaction; null if the request is refused
+/// @param conditions all of them must hold
+/// @param positionCluster the cluster that the positions of the conditions are from; null if none
+///   is named
+/// @param timeoutMillis the timeout of the client, or else the configured one
+/// @param bytes the memory that the append uses while it is queued
+/// @param traceparent the trace context; empty if there is none
+/// @param refusal the reason why the request is invalid; null if it is valid
+/// @param mismatch the error that replaces a version conflict, if an event does not match its
+///   schema
+public record ParsedAppend(
+        @Nullable Transaction transaction,
+        List<AppendCondition> conditions,
+        @Nullable UUID positionCluster,
+        long timeoutMillis,
+        int bytes,
+        String traceparent,
+        @Nullable Refusal refusal,
+        @Nullable Refusal mismatch) {
+
+    static ParsedAppend refused(Refusal refusal, int bytes) {
+        return new ParsedAppend(null, List.of(), null, 0, bytes, "", refusal, null);
+    }
+
+    /// {@return this append as a refused one; unchanged if it is refused already}
+    public ParsedAppend refusedWith(Refusal reason) {
+        return refusal == null ? refused(reason, bytes) : this;
+    }
+
+    /// {@return this append with a mismatch, and with a single condition that never holds}
+    public ParsedAppend withMismatch(Refusal reason, AppendCondition impossible) {
+        return new ParsedAppend(
+                transaction,
+                List.of(impossible),
+                positionCluster,
+                timeoutMillis,
+                bytes,
+                traceparent,
+                null,
+                reason);
+    }
+}

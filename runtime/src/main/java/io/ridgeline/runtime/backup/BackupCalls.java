@@ -1,0 +1,158 @@
+package io.ridgeline.runtime.backup;
+
+import io.ridgeline.api.v1.BackupPoint;
+import io.ridgeline.api.v1.BeginRestoreRequest;
+import io.ridgeline.api.v1.BeginRestoreResponse;
+import io.ridgeline.api.v1.FinishRestoreRequest;
+import io.ridgeline.api.v1.FinishRestoreResponse;
+import io.ridgeline.api.v1.GetBackupPointRequest;
+import io.ridgeline.api.v1.GetStatusResponse;
+import io.ridgeline.api.v1.ListTimeMarksRequest;
+import io.ridgeline.api.v1.ReadTransactionsRequest;
+import io.ridgeline.api.v1.RestoreTransactionsRequest;
+import io.ridgeline.api.v1.RestoreTransactionsResponse;
+import io.ridgeline.api.v1.TimeMarkPage;
+import io.ridgeline.api.v1.TransactionPage;
+import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.state.Origin;
+import io.ridgeline.engine.state.SkippedEvents;
+import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.command.ShardCommands;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.shard.PartitionTable;
+import io.ridgeline.spi.event.Transaction;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// The calls of `ridgeline backup` and `ridgeline restore`. Thread-safe; no method blocks. Methods
+/// throw [RefusedException], or their futures fail with it.
+public final class BackupCalls {
+    private final NodeContext context;
+    private final BackupReads reads;
+    private final ShardCommands commands;
+    private volatile @Nullable TimeMarks timeMarks;
+
+    /// Refuses all calls until the node has opened its partitions.
+    public BackupCalls(NodeContext context, ReadService reads, ShardCommands commands) {
+        this.context = context;
+        this.reads = new BackupReads(context, reads);
+        this.commands = commands;
+    }
+
+    /// Begins to record time marks in a data folder.
+    public void start(Path dataFolder, PartitionTable partitions) {
+        timeMarks = new TimeMarks(dataFolder, partitions, context.threads());
+    }
+
+    /// Records the last time marks. Called before the timers stop.
+    public void stop() {
+        Optional.ofNullable(timeMarks).ifPresent(TimeMarks::sampleSoon);
+    }
+
+    /// Adds the original cluster to a status, and a warning until the restore is finished.
+    public static void describeRestore(
+            PartitionTable partitions, GetStatusResponse.Builder status) {
+        boolean isRestoring = false;
+        for (Partition partition : partitions.all()) {
+            Origin origin = partition.published().origin();
+            if (origin != null && partition.servesReads()) {
+                status.setRestoredFrom(origin.ancestors().getFirst().cluster().toString());
+                isRestoring |= !origin.finished();
+            }
+        }
+        if (isRestoring) {
+            status.addWarnings(
+                    "a restore is not finished, so clients are refused; wait for 'ridgeline restore', or repeat it");
+        }
+    }
+
+    /// {@return the state of a partition, with all events and skips that were acknowledged before}
+    public CompletableFuture<BackupPoint> point(GetBackupPointRequest request, CallAccess caller) {
+        caller.requireAllEvents("GetBackupPoint");
+        return reads.point(request);
+    }
+
+    /// {@return a page of confirmed transactions}
+    public CompletableFuture<TransactionPage> transactions(
+            ReadTransactionsRequest request, CallAccess caller) {
+        caller.requireAllEvents("ReadTransactions");
+        return reads.transactions(request);
+    }
+
+    /// {@return a page of this node's time marks}
+    public CompletableFuture<TimeMarkPage> timeMarks(
+            ListTimeMarksRequest request, CallAccess caller) {
+        caller.requireAllEvents("ListTimeMarks");
+        TimeMarks started = timeMarks;
+        if (started == null) {
+            throw new RefusedException(Refusal.starting());
+        }
+        return started.list(request);
+    }
+
+    /// Reserves a partition for a restore.
+    public CompletableFuture<BeginRestoreResponse> begin(
+            BeginRestoreRequest request, CallAccess caller) {
+        caller.requireAllWrites("BeginRestore");
+        Partition partition = target(request.getPartition());
+        Origin origin = RestoreParser.origin(request);
+        SkippedEvents skipped = RestoreParser.skipped(request);
+        return commands.execute(
+                        partition,
+                        reply ->
+                                new AdminCommand.BeginRestore(
+                                        partition.id(),
+                                        origin,
+                                        skipped,
+                                        request.getDryRun(),
+                                        reply),
+                        BeginRestoreResponse.newBuilder())
+                .thenApply(response ->
+                        response.setNextSequence(partition.published().lastSequence() + 1).build());
+    }
+
+    /// Appends transactions of a backup.
+    public CompletableFuture<RestoreTransactionsResponse> restore(
+            RestoreTransactionsRequest request, CallAccess caller) {
+        caller.requireAllWrites("RestoreTransactions");
+        Partition partition = target(request.getPartition());
+        UUID id = RestoreParser.restoreId(request.getRestoreId());
+        List<Transaction> transactions = RestoreParser.transactions(request, context.partitions());
+        return commands.execute(
+                partition,
+                reply ->
+                        new AdminCommand.RestoreTransactions(
+                                partition.id(), id, transactions, reply),
+                RestoreTransactionsResponse.getDefaultInstance());
+    }
+
+    /// Opens a restored partition to clients.
+    public CompletableFuture<FinishRestoreResponse> finish(
+            FinishRestoreRequest request, CallAccess caller) {
+        caller.requireAllWrites("FinishRestore");
+        Partition partition = target(request.getPartition());
+        UUID id = RestoreParser.restoreId(request.getRestoreId());
+        return commands.execute(
+                partition,
+                reply -> new AdminCommand.FinishRestore(partition.id(), id, reply),
+                FinishRestoreResponse.getDefaultInstance());
+    }
+
+    private Partition target(int number) {
+        Partition partition = commands.partition(number);
+        if (partition.id().isSystem()) {
+            throw new RefusedException(PartitionRefusals.unknown(partition.id()));
+        }
+        commands.requireLocal(partition);
+        return partition;
+    }
+}

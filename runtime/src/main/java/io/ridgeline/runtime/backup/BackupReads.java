@@ -1,0 +1,194 @@
+package io.ridgeline.runtime.backup;
+
+import com.google.protobuf.ByteString;
+import io.ridgeline.api.v1.AncestorHistory;
+import io.ridgeline.api.v1.BackupPoint;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.GetBackupPointRequest;
+import io.ridgeline.api.v1.ReadTransactionsRequest;
+import io.ridgeline.api.v1.SkipRecord;
+import io.ridgeline.api.v1.StoredTransaction;
+import io.ridgeline.api.v1.TransactionPage;
+import io.ridgeline.engine.request.ReadIndexRequest.Level;
+import io.ridgeline.engine.state.Fork;
+import io.ridgeline.engine.state.Origin;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.SkippedEvent;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.read.position.LocalPartitions;
+import io.ridgeline.runtime.read.position.ReadIndex;
+import io.ridgeline.runtime.read.position.ReadIndexes;
+import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.StorageException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/// Reads partitions for a backup. Methods throw [RefusedException], or their futures fail with it.
+final class BackupReads {
+    private static final int PAGE_BYTES = 512 << 10;
+
+    private final NodeContext context;
+    private final LocalPartitions partitions;
+    private final ReadIndexes readIndexes;
+    private final Executor executor;
+    private final Duration timeout;
+
+    BackupReads(NodeContext context, ReadService reads) {
+        this.context = context;
+        this.partitions = reads.partitions();
+        this.readIndexes = reads.readIndexes();
+        this.executor = reads.executor();
+        this.timeout = reads.settings().timeout();
+    }
+
+    CompletableFuture<BackupPoint> point(GetBackupPointRequest request) {
+        Partition partition = partitions.requireLocal(partitions.partition(request.getPartition()));
+        CompletableFuture<ReadIndex> published = new CompletableFuture<>();
+
+        readIndexes.request(
+                partition,
+                new Level.Linearizable(),
+                System.nanoTime() + timeout.toNanos(),
+                index -> ReadIndexes.afterPublishing(partition, () -> published.complete(index)));
+        return published.thenApplyAsync(
+                index ->
+                        switch (index) {
+                            case ReadIndex.Refused(Refusal refusal) ->
+                                    throw new RefusedException(refusal);
+                            case ReadIndex.UpTo upTo ->
+                                    describe(partition, stateWith(partition, upTo.lastSequence()));
+                        },
+                executor);
+    }
+
+    /// {@return the state of a replica that can serve the events up to a sequence}
+    private PartitionView stateWith(Partition partition, long sequence) {
+        PartitionView state = partitions.requireLocal(partition).published();
+        if (!state.readable() || state.lastSequence() < sequence) {
+            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+        }
+        return state;
+    }
+
+    private BackupPoint describe(Partition partition, PartitionView state) {
+        UUID cluster = context.partitions().clusterId();
+        BackupPoint.Builder point =
+                BackupPoint.newBuilder()
+                        .setPartition(partition.id().value())
+                        .setCluster(cluster.toString())
+                        .setHistory(state.history())
+                        .setLastSequence(state.lastSequence())
+                        .setTimeMillis(System.currentTimeMillis());
+        partition.parents().forEach(parent -> point.addParents(parent.id().value()));
+        if (state.end() != null) {
+            point.setEndSequence(state.lastVisibleSequence());
+        }
+        for (Fork fork : state.forks()) {
+            point.addAncestors(
+                    ancestor(
+                            cluster,
+                            fork.oldHistory(),
+                            state.lastSharedSequence(fork.oldHistory())));
+        }
+        Origin origin = state.origin();
+        if (origin != null) {
+            for (Origin.Ancestor each : origin.ancestors()) {
+                point.addAncestors(
+                        ancestor(
+                                each.cluster(),
+                                each.history(),
+                                Math.min(each.lastSequence(), state.lastSharedSequence(0))));
+            }
+        }
+        for (SkippedEvent event : state.skipped().all()) {
+            point.addSkipped(
+                    SkipRecord.newBuilder()
+                            .setSequence(event.sequence())
+                            .setPartitionKey(event.stream().partitionKey())
+                            .setStream(event.stream().stream())
+                            .setVersion(event.version())
+                            .setId(event.id().toString())
+                            .setReason(event.reason()));
+        }
+        return point.build();
+    }
+
+    private static AncestorHistory ancestor(UUID cluster, int history, long lastSequence) {
+        return AncestorHistory.newBuilder()
+                .setCluster(cluster.toString())
+                .setHistory(history)
+                .setLastSequence(lastSequence)
+                .build();
+    }
+
+    CompletableFuture<TransactionPage> transactions(ReadTransactionsRequest request) {
+        if (request.getFromSequence() < 0
+                || request.getFromSequence() > request.getLastSequence()) {
+            throw new RefusedException(Refusal.invalid("from_sequence", "is after last_sequence"));
+        }
+        Partition partition = partitions.partition(request.getPartition());
+        return CompletableFuture.supplyAsync(() -> read(partition, request), executor);
+    }
+
+    private TransactionPage read(Partition partition, ReadTransactionsRequest request) {
+        requireHistory(partition, request.getHistory());
+        long lastIndex = stateWith(partition, request.getFromSequence()).watermark().index();
+        TransactionPage.Builder page = TransactionPage.newBuilder();
+        try {
+            for (Entry entry :
+                    partition
+                            .reader()
+                            .transactions(
+                                    request.getFromSequence(),
+                                    Direction.FORWARD,
+                                    lastIndex,
+                                    PAGE_BYTES)) {
+                Transaction transaction = entry.transaction();
+                if (transaction.firstSequence() <= request.getLastSequence()) {
+                    page.addTransactions(
+                            StoredTransaction.newBuilder()
+                                    .setFirstSequence(transaction.firstSequence())
+                                    .setLastSequence(transaction.lastSequence())
+                                    .setPayload(ByteString.copyFrom(transaction.payload())));
+                }
+            }
+        } catch (StorageException e) {
+            // Not DAMAGED, so that the client asks another replica.
+            throw new RefusedException(
+                    Refusal.of(
+                            ErrorCode.NOT_READY,
+                            "cannot read partition %s (%s); run 'ridgeline partition verify', and repeat the backup"
+                                    .formatted(partition.id(), e.getMessage())));
+        }
+        // The replica may have been replaced meanwhile.
+        requireHistory(partition, request.getHistory());
+        if (page.getTransactionsCount() == 0) {
+            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+        }
+        return page.build();
+    }
+
+    private void requireHistory(Partition partition, int history) {
+        int current = stateWith(partition, -1).history();
+        if (current < history) {
+            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+        } else if (current > history) {
+            throw new RefusedException(
+                    Refusal.of(
+                            ErrorCode.HISTORY_MISMATCH,
+                            "partition %s was recovered during the backup; repeat the backup"
+                                    .formatted(partition.id()),
+                            Map.of("partition", partition.id().toString())));
+        }
+    }
+}

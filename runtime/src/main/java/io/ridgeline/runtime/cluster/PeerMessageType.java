@@ -1,0 +1,48 @@
+package io.ridgeline.runtime.cluster;
+
+import io.ridgeline.spi.codec.ByteWriter;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// The messages between nodes that are not frames of the engine. Each begins with the byte of its
+/// type, with which no frame begins. The bytes never change.
+public enum PeerMessageType {
+    /// A [Hello].
+    HELLO(0x52),
+    /// A request for the time of a node, or its answer.
+    CLOCK(0x43),
+    /// A request for the state of a node's replicas, or its answer.
+    SURVEY(0x4C),
+    /// A request for a page of the schema registry, or its answer.
+    SCHEMAS(0x53),
+    /// The trace context of a write.
+    TRACE(0x54),
+    /// The users of a node, or their digest.
+    USERS(0x55);
+
+    private static final @Nullable PeerMessageType[] BY_BYTE = new PeerMessageType[256];
+
+    static {
+        for (PeerMessageType type : values()) {
+            BY_BYTE[type.firstByte] = type;
+        }
+    }
+
+    private final int firstByte;
+
+    PeerMessageType(int firstByte) {
+        this.firstByte = firstByte;
+    }
+
+    /// {@return the type of a message; null for a frame of the engine}
+    public static @Nullable PeerMessageType of(ByteBuffer message) {
+        return message.hasRemaining() ? BY_BYTE[message.get(message.position()) & 0xFF] : null;
+    }
+
+    /// {@return a message that has only its type so far}
+    public ByteWriter begin(int bytesEstimate) {
+        ByteWriter out = new ByteWriter(bytesEstimate);
+        out.u8(firstByte);
+        return out;
+    }
+}

@@ -1,0 +1,174 @@
+package io.ridgeline.runtime.context;
+
+import io.ridgeline.runtime.cluster.Peers;
+import io.ridgeline.runtime.shard.PartitionTable;
+import io.ridgeline.runtime.shard.ShardLoop;
+import io.ridgeline.spi.Incarnation;
+import io.ridgeline.spi.Meter;
+import io.ridgeline.spi.Metered;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.ProtocolVersions;
+import io.ridgeline.spi.config.ConfigurationException;
+import io.ridgeline.spi.storage.EventStorage;
+import io.ridgeline.spi.topology.Member;
+import io.ridgeline.spi.topology.Topology;
+import io.ridgeline.spi.transport.Transport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// The state of a node from the end of its start until it stops. Thread-safe.
+public final class RunningNode {
+    private final Incarnation self;
+    private final String clusterId;
+    private final EventStorage storage;
+    private final Topology topology;
+    private final Transport transport;
+    private final Peers peers;
+    private final Supplier<List<NodeId>> connected;
+    private final List<ShardLoop> loops;
+    private final PartitionTable partitions;
+
+    /// @param connected the other nodes that this one is connected to
+    public RunningNode(
+            Incarnation self,
+            EventStorage storage,
+            Topology topology,
+            Transport transport,
+            Peers peers,
+            Supplier<List<NodeId>> connected,
+            List<ShardLoop> loops,
+            PartitionTable partitions) {
+        this.self = self;
+        this.storage = storage;
+        this.topology = topology;
+        this.transport = transport;
+        this.peers = peers;
+        this.connected = connected;
+        this.loops = List.copyOf(loops);
+        this.partitions = partitions;
+        // Every call needs it as text.
+        clusterId = partitions.clusterId().toString();
+    }
+
+    /// {@return the id of the cluster, a UUID}
+    public String clusterId() {
+        return clusterId;
+    }
+
+    /// {@return all partitions of the cluster}
+    public PartitionTable partitions() {
+        return partitions;
+    }
+
+    /// {@return the loops, one for each bucket}
+    public List<ShardLoop> loops() {
+        return loops;
+    }
+
+    /// {@return the members of the cluster that the topology plugin knows, except those that were
+    /// removed and have stopped}
+    public List<Member> members() {
+        return topology.view().members().stream()
+                .filter(each -> !peers.isRemoved(each.node()) || isReachable(each.node()))
+                .toList();
+    }
+
+    /// {@return the members that this node is connected to, and itself}
+    public List<Member> reachableMembers() {
+        return topology.view().members().stream().filter(each -> isReachable(each.node())).toList();
+    }
+
+    private boolean isReachable(NodeId node) {
+        return node.equals(self.node()) || isConnected(node);
+    }
+
+    /// {@return the address at which clients reach a node, as host:port; empty if unknown}
+    public String clientAddress(NodeId node) {
+        return peers.clientAddress(node);
+    }
+
+    /// {@return when a member started, in milliseconds since 1970, as the member itself or else the
+    /// topology plugin says; 0 if unknown}
+    public long startedAtMillis(Member member) {
+        return peers.hello(member.node())
+                .map(hello -> hello.run().startedAt())
+                .orElse(member.startedAt());
+    }
+
+    /// {@return the protocol versions of a member, as the member itself or else the topology plugin
+    /// says; empty if unknown}
+    public Optional<ProtocolVersions> protocolVersions(Member member) {
+        return protocolVersions(member.node()).or(() -> Optional.ofNullable(member.versions()));
+    }
+
+    /// {@return the protocol versions of a node, as the node itself says; empty if unknown}
+    public Optional<ProtocolVersions> protocolVersions(NodeId node) {
+        return peers.versions(node);
+    }
+
+    /// {@return the number of other nodes that this node is connected to}
+    public int connectedNodes() {
+        return connected.get().size();
+    }
+
+    /// {@return whether there is a connection to another node}
+    public boolean isConnected(NodeId node) {
+        return connected.get().contains(node);
+    }
+
+    /// {@return the meters of the transport plugin}
+    public List<Meter> transportMeters() {
+        return meters(transport);
+    }
+
+    /// {@return the meters of the topology plugin}
+    public List<Meter> topologyMeters() {
+        return meters(topology);
+    }
+
+    private static List<Meter> meters(Object plugin) {
+        return plugin instanceof Metered metered ? metered.meters() : List.of();
+    }
+
+    /// {@return the incarnation of this node}
+    public Incarnation self() {
+        return self;
+    }
+
+    /// Registers an action for the case that more than half of the members reject this node. Runs
+    /// it at once if they already do.
+    public void onRejected(Consumer<ConfigurationException> action) {
+        peers.onRejected(action);
+    }
+
+    /// Finishes the writes in progress and ends all loops.
+    ///
+    /// @return whether all loops ended within the grace period
+    public boolean stopLoops(Duration grace) {
+
+        loops.forEach(loop -> loop.stop(grace.toNanos()));
+        // A loop ends by itself after the grace period, unless a stalled disk blocks it.
+        long deadline = System.nanoTime() + grace.toNanos() + TimeUnit.SECONDS.toNanos(1);
+        boolean ended = true;
+        try {
+            for (ShardLoop loop : loops) {
+                ended &= loop.awaitEnd(deadline - System.nanoTime());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+        return ended;
+    }
+
+    /// Closes the connections and the storage.
+    public void close() {
+        transport.close();
+        topology.close();
+        storage.close();
+    }
+}

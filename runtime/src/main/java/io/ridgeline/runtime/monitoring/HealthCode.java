@@ -1,0 +1,70 @@
+package io.ridgeline.runtime.monitoring;
+
+import io.ridgeline.api.v1.HealthFinding;
+
+/// The kinds of problems that a node reports, causes before their effects. Each has an alert and a
+/// runbook.
+enum HealthCode {
+    DISK_STALLED(
+            true,
+            "Check the disk of this node. If it stays stalled, stop the node; the other replicas continue without it."),
+    PARTITION_STOPPED(true, "Run 'ridgeline status' for the remedy."),
+    PARTITION_UNAVAILABLE(
+            true,
+            "Start the missing nodes. If they are lost for good, see 'ridgeline partition recover --help'."),
+    STUCK_EVENTS(
+            true,
+            "Run 'ridgeline partition list' to find the replicas that lag, and check their disks and connections."),
+    DISK_SLOW(
+            false,
+            "Move its coordinators away with 'ridgeline partition transfer --from NODE --to NODE', then check or replace the disk."),
+    DISK_FILLING(false, "Enlarge the disk, or move replicas away with 'ridgeline node add'."),
+    NODE_UNREACHABLE(
+            false,
+            "Start the node or repair the network. If it is lost for good, run 'ridgeline node replace'."),
+    QUORUM_REDUCED(false, "Start or replace the missing nodes."),
+    REPLICA_LAGGING(
+            false, "Check the disk and the log of this node, then run 'ridgeline partition sync'."),
+    CONFIRMATION_GAP(
+            false,
+            "Check the connection from this node to the coordinator, which 'ridgeline partition list' names."),
+    SUBSCRIBER_STALLED(
+            false,
+            "Find its host with 'ridgeline subscribers --stalled', and check or restart that application."),
+    SLOW_READERS(
+            false,
+            "Find them with 'ridgeline subscribers'. The node disconnects them if others need the memory."),
+    USERS_FILE_INVALID(
+            false,
+            "Correct the file, or its owner and mode. The node reads it again within seconds."),
+    USERS_DIFFER(
+            false,
+            "Copy the same file to all nodes, or remove the user everywhere with 'ridgeline user remove'."),
+    PROVIDER_KEYS_UNAVAILABLE(
+            false,
+            "Check ridgeline.auth.jwt.keys, and that this node can reach the identity provider."),
+    CERTIFICATE_EXPIRING(
+            false,
+            "Replace the files of ridgeline.tls.certificate and ridgeline.tls.key. The node needs no restart."),
+    CLOCK_OFFSET(
+            false,
+            "Synchronise the clock with NTP. The order of events does not depend on it, but a restore to a point in time does.");
+
+    private final boolean critical;
+    private final String nextStep;
+
+    HealthCode(boolean critical, String nextStep) {
+        this.critical = critical;
+        this.nextStep = nextStep;
+    }
+
+    HealthFinding finding(String node, String message) {
+        return HealthFinding.newBuilder()
+                .setCode(name())
+                .setCritical(critical)
+                .setNode(node)
+                .setMessage(message)
+                .setNextStep(nextStep)
+                .build();
+    }
+}

@@ -1,0 +1,33 @@
+package io.ridgeline.runtime.monitoring;
+
+import io.ridgeline.runtime.append.AppendService;
+import io.ridgeline.runtime.config.NodeConfiguration;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.context.RunningNode;
+import io.ridgeline.runtime.memory.MemoryBudget;
+import io.ridgeline.runtime.remote.RemoteNodes;
+import io.ridgeline.runtime.schema.SchemaValidator;
+import io.ridgeline.runtime.subscribe.Subscriptions;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The parts of a node that are monitored.
+///
+/// @param runningNode returns null until the node has opened its partitions
+/// @param ready tells whether load balancers should send clients here
+public record MonitoredNode(
+        NodeContext context,
+        NodeConfiguration configuration,
+        Supplier<@Nullable RunningNode> runningNode,
+        BooleanSupplier ready,
+        MemoryBudget memory,
+        RemoteNodes remoteNodes,
+        AppendService appends,
+        Subscriptions subscriptions,
+        SchemaValidator validator) {
+
+    @Nullable RunningNode running() {
+        return runningNode.get();
+    }
+}

@@ -1,0 +1,22 @@
+package io.ridgeline.runtime.node.service;
+
+import io.quarkus.arc.Arc;
+import io.quarkus.runtime.annotations.Recorder;
+import io.ridgeline.api.v1.AdminGrpc;
+import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.SchemaRegistryGrpc;
+import io.ridgeline.api.v1.UsersGrpc;
+
+/// Does the slow parts of building the gRPC server on the main thread. Quarkus builds the server on
+/// an event loop, and reports that as blocked on a busy machine.
+@Recorder
+public class GrpcServerPreloader {
+    /// Loads the certificate and the classes of the API.
+    public void preload() {
+        Arc.container().select(ClientTls.class).get();
+        EventStoreGrpc.getServiceDescriptor();
+        AdminGrpc.getServiceDescriptor();
+        SchemaRegistryGrpc.getServiceDescriptor();
+        UsersGrpc.getServiceDescriptor();
+    }
+}

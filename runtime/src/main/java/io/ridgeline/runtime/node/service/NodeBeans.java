@@ -1,0 +1,127 @@
+package io.ridgeline.runtime.node.service;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.opentelemetry.api.trace.Tracer;
+import io.quarkus.runtime.Quarkus;
+import io.quarkus.runtime.ShutdownEvent;
+import io.quarkus.runtime.StartupEvent;
+import io.ridgeline.runtime.access.AccessControl;
+import io.ridgeline.runtime.access.audit.AuditLog;
+import io.ridgeline.runtime.config.NodeConfiguration;
+import io.ridgeline.runtime.memory.MemoryBudget;
+import io.ridgeline.runtime.monitoring.Diagnostics;
+import io.ridgeline.runtime.monitoring.MonitoringCalls;
+import io.ridgeline.runtime.monitoring.NodeMetrics;
+import io.ridgeline.runtime.monitoring.NodeMonitor;
+import io.ridgeline.runtime.monitoring.SecurityChecks;
+import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.thread.Threads;
+import io.smallrye.config.SmallRyeConfig;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Singleton;
+import org.eclipse.microprofile.config.ConfigProvider;
+import org.jboss.logging.Logger;
+
+/// Produces the beans of the node, and starts and stops it with the application.
+@Singleton
+final class NodeBeans {
+    private static final Logger LOG = Logger.getLogger(NodeBeans.class);
+
+    @Produces
+    @Singleton
+    NodeConfiguration configuration() {
+        return NodeConfiguration.of(
+                ConfigProvider.getConfig().unwrap(SmallRyeConfig.class), System.getenv());
+    }
+
+    @Produces
+    @Singleton
+    NodeMetrics metrics(NodeConfiguration configuration, MeterRegistry registry, Tracer tracer) {
+        return new NodeMetrics(registry, tracer, configuration.values().monitoring().latencies());
+    }
+
+    @Produces
+    @Singleton
+    NodeMonitor monitor(
+            Node node,
+            NodeMetrics metrics,
+            MeterRegistry registry,
+            AccessControl access,
+            ClientTls tls) {
+        SecurityChecks security =
+                new SecurityChecks(
+                        access,
+                        node.users()::fileDifferences,
+                        tls::certificates,
+                        node.configuration().values().monitoring().stuckAfter());
+        security.register(registry);
+        return new NodeMonitor(node.monitored(), metrics, security, registry);
+    }
+
+    @Produces
+    @Singleton
+    MonitoringCalls monitoringCalls(
+            Node node,
+            AccessControl access,
+            AuditLog audit,
+            NodeMonitor monitor,
+            Diagnostics diagnostics) {
+        return new MonitoringCalls(node.monitored(), access, audit, monitor, diagnostics);
+    }
+
+    @Produces
+    @Singleton
+    AuditLog auditLog(NodeConfiguration configuration) {
+        return new AuditLog(configuration.node(), configuration.dataFolder());
+    }
+
+    @Produces
+    @Singleton
+    AccessControl accessControl(NodeConfiguration configuration, NodeMetrics metrics) {
+        AccessControl access = AccessControl.of(configuration.values());
+        metrics.register(access);
+        return access;
+    }
+
+    @Produces
+    @Singleton
+    Node node(NodeConfiguration configuration, NodeMetrics metrics, AccessControl access) {
+        Node node = new Node(configuration, metrics, access, MemoryBudget.ofThisProcess());
+        metrics.register(node.monitored());
+        return node;
+    }
+
+    void onStart(
+            @Observes StartupEvent event,
+            Node node,
+            NodeMonitor monitor,
+            Diagnostics diagnostics,
+            AccessControl access) {
+        diagnostics.start();
+        node.configuration().warnings().forEach(LOG::warn);
+
+        access.setDelegatedLogins(node::delegatedLogins);
+        node.start();
+        monitor.start();
+        // Uses another thread, since that of the transport may report the failure.
+        node.onFailure(failure -> Threads.start("shutdown", () -> shutDown(node, failure)));
+    }
+
+    private static void shutDown(Node node, RuntimeException failure) {
+        node.markFailed();
+        LOG.errorf("shutting down: %s", failure.getMessage());
+        Quarkus.asyncExit(1);
+    }
+
+    void onStop(
+            @Observes ShutdownEvent event,
+            Node node,
+            NodeMetrics metrics,
+            Diagnostics diagnostics) {
+        diagnostics.close();
+        metrics.flush();
+        node.stop();
+        metrics.flush();
+    }
+}

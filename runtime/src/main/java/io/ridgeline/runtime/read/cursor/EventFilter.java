@@ -1,0 +1,79 @@
+package io.ridgeline.runtime.read.cursor;
+
+import io.ridgeline.api.v1.Filter;
+import io.ridgeline.runtime.access.StreamPrefixes;
+import io.ridgeline.runtime.wire.QueryParser;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Query;
+import io.ridgeline.spi.event.Tag;
+import io.ridgeline.spi.storage.Selection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The filter of a read or subscription. An event matches if it satisfies all criteria that are
+/// set.
+public final class EventFilter {
+    private static final int SHARED_TERMS_MAX = 256;
+
+    private final List<String> streamPrefixes;
+    private final Set<String> types;
+    private final Set<Tag> tags;
+    private final Query query;
+    private final long createdFromMicros;
+
+    private EventFilter(Filter filter) {
+        streamPrefixes = List.copyOf(filter.getStreamPrefixesList());
+        query = QueryParser.parse(filter);
+        createdFromMicros =
+                filter.hasCreatedFromMicros() ? filter.getCreatedFromMicros() : Long.MIN_VALUE;
+        types = new TreeSet<>(filter.getTypesList());
+        tags =
+                filter.getTagsList().stream()
+                        .map(tag -> new Tag(tag.getKey(), tag.getValue()))
+                        .collect(java.util.stream.Collectors.toUnmodifiableSet());
+    }
+
+    public static EventFilter of(Filter filter) {
+        return new EventFilter(filter);
+    }
+
+    /// {@return a selection of at least the stored events that match; null if it would be all}
+    @Nullable Selection selection() {
+        if (streamPrefixes.isEmpty()
+                && types.isEmpty()
+                && tags.isEmpty()
+                && query.equals(Query.ALL)) {
+            return null;
+        }
+        // Each item of the query repeats these lists, so long ones are left to the check of events.
+        List<String> commonTypes =
+                types.size() <= SHARED_TERMS_MAX ? List.copyOf(types) : List.of();
+        List<Tag> commonTags = tags.stream().sorted().limit(SHARED_TERMS_MAX).toList();
+        List<Query.Item> items =
+                query.items().stream()
+                        .map(item ->
+                                new Query.Item(
+                                        item.types().isEmpty() ? commonTypes : item.types(),
+                                        Stream.concat(item.tags().stream(), commonTags.stream())
+                                                .toList()))
+                        .toList();
+        return new Selection(streamPrefixes, new Query(items));
+    }
+
+    /// {@return whether the filter asks for a type by its name}
+    boolean namesType(String type) {
+        return types.contains(type);
+    }
+
+    boolean matches(Events event) {
+        return StreamPrefixes.match(streamPrefixes, event)
+                && event.createdMicros() >= createdFromMicros
+                && query.matches(event)
+                && (types.isEmpty() || types.contains(event.type()))
+                && (tags.isEmpty()
+                        || (event.tagCount() >= tags.size() && event.tags().containsAll(tags)));
+    }
+}

@@ -1,0 +1,320 @@
+package io.ridgeline.runtime.read.cursor;
+
+import io.ridgeline.api.v1.PartitionPosition;
+import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.engine.query.QueryCursor;
+import io.ridgeline.engine.query.TrimmedEvents;
+import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.read.position.ReadIndex;
+import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.read.position.StreamVersionLookup;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.wire.KeyHashes;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.LogReader;
+import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.storage.StreamEntries;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A moving position in a partition, in one of its keys, or in one of its streams. It counts
+/// sequences of the partition or versions of the stream.
+public final class PartitionCursor {
+    private final Partition partition;
+    private final @Nullable StreamKey stream;
+    private final Direction direction;
+
+    /// The history in which the position was checked.
+    private final int history;
+
+    private final EventWriter writer;
+
+    private long next;
+
+    /// If this is not -1, the cursor starts at the first event of the stream after this sequence.
+    /// The version of that event is not known yet.
+    private long afterSequence = -1;
+
+    /// Set if the cursor reads the events of one key.
+    private @Nullable QueryCursor query;
+
+    /// Set if the cursor reads the whole partition, and may pass over events that do not match.
+    private @Nullable FilteredLog filtered;
+
+    /// The index up to which the stream is known to have no further events; -1 if there is none.
+    private long exhaustedIndex = -1;
+
+    /// @param stream null for the whole partition
+    /// @param next the sequence or version of the first event to read
+    public PartitionCursor(
+            Partition partition, @Nullable StreamKey stream, Direction direction, long next) {
+        this.partition = partition;
+        this.stream = stream;
+        this.direction = direction;
+        this.next = next;
+        this.history = partition.published().history();
+        this.writer = new EventWriter(partition.id(), history);
+    }
+
+    /// {@return a forward cursor that starts after a sequence of the partition}
+    ///
+    /// @param stream null for the whole partition
+    /// @param sequence -1 for the start
+    public static PartitionCursor after(
+            Partition partition, @Nullable StreamKey stream, long sequence) {
+        if (stream == null) {
+            // There are no events after the highest sequence.
+            long next = sequence == Long.MAX_VALUE ? sequence : sequence + 1;
+            return new PartitionCursor(partition, null, Direction.FORWARD, next);
+        }
+        PartitionCursor cursor = new PartitionCursor(partition, stream, Direction.FORWARD, 0);
+        cursor.afterSequence = sequence;
+        return cursor;
+    }
+
+    /// {@return a forward cursor over the results of a search}
+    public static PartitionCursor of(Partition partition, Search search) {
+        PartitionCursor cursor = after(partition, null, search.afterSequence());
+        cursor.query = new QueryCursor(search);
+        return cursor;
+    }
+
+    /// {@return a cursor that goes on with the stream or key in its next partition}
+    public PartitionCursor continueIn(Partition following) {
+        PartitionCursor cursor =
+                new PartitionCursor(following, stream, direction, stream == null ? 0 : next);
+        cursor.query = query == null ? null : query.fromStart();
+        if (writer.isAfterGap()) {
+            cursor.writer.onGap();
+        }
+        return cursor;
+    }
+
+    /// Lets a cursor over a whole partition pass over events that do not match a filter. Further
+    /// calls must name the same filter.
+    public void narrowTo(EventFilter filter) {
+        if (filtered == null && stream == null && query == null) {
+            filtered = FilteredLog.of(partition, direction, filter);
+        }
+    }
+
+    public boolean isNarrowed() {
+        return filtered != null;
+    }
+
+    /// {@return the end of the range that was searched; null unless the cursor reads a key}
+    public @Nullable PartitionPosition searchedPosition() {
+        return query == null
+                ? null
+                : positionAt(query.position()).toBuilder()
+                        .setKeyHash(KeyHashes.of(query.partitionKey()))
+                        .build();
+    }
+
+    /// The trims after the end of a partition are no part of any position.
+    public PartitionPosition positionAt(long sequence) {
+        PartitionEnd end = partition.published().end();
+        return PartitionPosition.newBuilder()
+                .setPartition(partition.id().value())
+                .setHistory(history)
+                .setSequence(end == null ? sequence : Math.min(sequence, end.lastSequence()))
+                .build();
+    }
+
+    /// {@return the key that the cursor reads; empty for the whole partition}
+    public String partitionKey() {
+        if (query != null) {
+            return query.partitionKey();
+        }
+        return stream == null ? "" : stream.partitionKey();
+    }
+
+    /// {@return the writer for the events of this cursor}
+    public EventWriter writer() {
+        return writer;
+    }
+
+    public Partition partition() {
+        return partition;
+    }
+
+    public @Nullable StreamKey stream() {
+        return stream;
+    }
+
+    /// Checks that the replica has not moved away, and that no recovery has happened: the position
+    /// may lie beyond its fork (F4).
+    ///
+    /// @throws RefusedException to make the client ask again
+    public void requireValid() {
+        if (!partition.servesReads() || partition.published().history() != history) {
+            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+        }
+    }
+
+    /// {@return the sequence or version of the next event}
+    public long next() {
+        return next;
+    }
+
+    /// Reads about a page of events, with placeholders for skipped ones, and without trimmed ones.
+    /// May block on the disk.
+    ///
+    /// @param end the last log entry to read, inclusive
+    /// @return whether anything was left to read
+    public boolean read(ReadIndex.UpTo end, int bytesMax, EventSink sink) {
+        requireValid();
+        if (direction == Direction.BACKWARD && next < 0) {
+            return false;
+        }
+        EventSink visible = PlaceholderSink.of(partition, sink);
+        if (query != null) {
+            return readKey(query, end, bytesMax, visible);
+        }
+        if (stream != null) {
+            return readStream(stream, end.index(), bytesMax, visible);
+        }
+        List<Entry> entries =
+                filtered == null
+                        ? partition.reader().transactions(next, direction, end.index(), bytesMax)
+                        : filtered.read(next, end, bytesMax);
+        if (filtered != null && entries.isEmpty()) {
+            // A log that was just deleted for a rebuild has no matches, which proves nothing.
+            CallReadIndexes.readable(partition);
+            // A subscription does not search this range again.
+            next = direction == Direction.FORWARD ? Math.max(next, end.lastSequence() + 1) : -1;
+        }
+        return readEntries(entries, Trims.among(entries, partition, end.index()), visible);
+    }
+
+    private boolean readKey(QueryCursor matches, ReadIndex.UpTo end, int bytesMax, EventSink sink) {
+        if (matches.position() >= end.lastSequence()) {
+            return false;
+        }
+        matches.read(
+                partition.reader(),
+                end.index(),
+                end.lastSequence(),
+                bytesMax,
+                entries -> Trims.among(entries, partition, end.index()),
+                (transaction, event) -> sink.accept(partition, transaction, event));
+        if (!partition.published().readable()) {
+            // A log that was just deleted for a rebuild has no matches, which proves nothing.
+            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+        }
+        next = matches.position() + 1;
+        return true;
+    }
+
+    private boolean readStream(StreamKey key, long lastIndex, int bytesMax, EventSink sink) {
+        if (lastIndex == exhaustedIndex) {
+            return false;
+        }
+        if (afterSequence >= 0) {
+            next =
+                    new StreamVersionLookup(key)
+                            .firstVersionAfter(partition, afterSequence, lastIndex);
+            afterSequence = -1;
+        }
+        LogReader reader = partition.reader();
+        TrimmedEvents trimmed = Trims.of(key, partition, lastIndex);
+        if (next < trimmed.firstVersion(key)) {
+            if (direction == Direction.BACKWARD) {
+                return false;
+            }
+            next = trimmed.firstVersion(key);
+            writer.onGap();
+        }
+        if (direction == Direction.BACKWARD) {
+            return readEntries(
+                    reader.stream(key, next, direction, lastIndex, bytesMax), trimmed, sink);
+        }
+        StreamEntries page = reader.streamPage(key, next, lastIndex, bytesMax);
+        if (!readEntries(page.entries(), trimmed, sink)) {
+            return false;
+        }
+        Transaction last = page.entries().getLast().transaction();
+        int place = last.streams().indexOf(key);
+        if (page.isLast() && next == last.firstVersion(place) + last.eventCount(place)) {
+            exhaustedIndex = lastIndex;
+        }
+        return true;
+    }
+
+    private boolean readEntries(List<Entry> entries, TrimmedEvents trimmed, EventSink sink) {
+        EventSink remaining =
+                (_, transaction, event) -> {
+                    if (trimmed.contains(transaction, event)) {
+                        writer.onGap();
+                        return true;
+                    }
+                    return sink.accept(partition, transaction, event);
+                };
+        for (Entry entry : entries) {
+            Transaction transaction = entry.transaction();
+            boolean more =
+                    direction == Direction.FORWARD
+                            ? readForward(transaction, remaining)
+                            : readBackward(transaction, remaining);
+            if (!more) {
+                break;
+            }
+        }
+        return !entries.isEmpty();
+    }
+
+    private boolean readForward(Transaction transaction, EventSink sink) {
+        Events events = transaction.events();
+        while (events.next()) {
+            if (isIncluded(transaction, events) && number(events) >= next) {
+                next = number(events) + 1;
+                if (!sink.accept(partition, transaction, events)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /// Events can be iterated only forward, so each one takes an iteration. That is cheap enough: a
+    /// transaction has a limited number of events, and iterating skips their content.
+    private boolean readBackward(Transaction transaction, EventSink sink) {
+        for (int place = transaction.eventCount() - 1; place >= 0; place--) {
+            Events event = eventAt(transaction, place);
+            if (isIncluded(transaction, event) && number(event) <= next) {
+                next = number(event) - 1;
+                if (!sink.accept(partition, transaction, event)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private static Events eventAt(Transaction transaction, int place) {
+        Events events = transaction.events();
+        while (events.next()) {
+            if (events.place() == place) {
+                return events;
+            }
+        }
+        throw new IllegalStateException("no event at place " + place);
+    }
+
+    private boolean isIncluded(Transaction transaction, Events event) {
+        // All events of a transaction have the same partition key, so the stream ids are compared
+        // first.
+        return stream == null
+                || (event.stream().equals(stream.stream())
+                        && transaction.partitionKey().equals(stream.partitionKey()));
+    }
+
+    private long number(Events event) {
+        return stream == null ? event.sequence() : event.version();
+    }
+}

@@ -1,0 +1,262 @@
+package io.ridgeline.runtime.read.listing;
+
+import io.ridgeline.api.v1.ListStreamsRequest;
+import io.ridgeline.api.v1.ListStreamsResponse;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.read.position.KeyPartitions;
+import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.refusal.Addresses;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.shard.PartitionTable;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Slots;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Answers a request for a page of the list of streams: with [NameListing] if possible, and
+/// otherwise by a scan, for clients and storage plugins that do not know the index of names.
+///
+/// The scan searches the confirmed logs for events with version 0. A page token is the partition
+/// and the sequence to continue at, which are the same on all replicas.
+///
+/// A stream is listed with the partition that has it now, although its first event may be in an
+/// ancestor. While an ancestor is searched, the token ends with its number.
+public final class StreamListing {
+    private static final int LIMIT_DEFAULT = 100;
+    private static final int LIMIT_MAX = 1_000;
+    private static final int READ_BYTES = 256 << 10;
+
+    /// The place at which a page begins.
+    ///
+    /// @param owner the partition whose streams are listed
+    /// @param searched that partition, or the ancestor of it that is being searched
+    /// @param sequence the next sequence to search
+    private record PageToken(PartitionId owner, PartitionId searched, long sequence) {
+        private static final Pattern FORMAT =
+                Pattern.compile("([0-9]{1,9}):([0-9]{1,18})(?::([0-9]{1,9}))?");
+
+        static PageToken parse(String text) {
+            Matcher token = FORMAT.matcher(text.isEmpty() ? "0:0" : text);
+            if (!token.matches()) {
+                throw new RefusedException(
+                        Refusal.invalid(
+                                "page_token",
+                                "is not that of a response; leave it empty for the first page"));
+            }
+            PartitionId owner = new PartitionId(Integer.parseInt(token.group(1)));
+            return new PageToken(
+                    owner,
+                    token.group(3) == null
+                            ? owner
+                            : new PartitionId(Integer.parseInt(token.group(3))),
+                    Long.parseLong(token.group(2)));
+        }
+
+        /// {@return whether earlier pages have finished a search}
+        boolean hasFinished(Partition otherOwner, Partition otherSearched) {
+            return owner.equals(otherOwner.id()) && searched.compareTo(otherSearched.id()) > 0;
+        }
+
+        /// {@return the sequence at which a search begins}
+        long sequenceOf(Partition otherOwner, Partition otherSearched) {
+            return owner.equals(otherOwner.id()) && searched.equals(otherSearched.id())
+                    ? sequence
+                    : 0;
+        }
+
+        String text() {
+            return owner + ":" + sequence + (searched.equals(owner) ? "" : ":" + searched);
+        }
+    }
+
+    private final ListStreamsRequest request;
+    private final CallAccess access;
+    private final int limit;
+    private final ListedStreams page;
+
+    /// @throws RefusedException if the limit is not valid
+    public StreamListing(ListStreamsRequest request, CallAccess access) {
+        if (Integer.compareUnsigned(request.getLimit(), LIMIT_MAX) > 0) {
+            throw new RefusedException(
+                    Refusal.invalid(
+                            "limit",
+                            "is %s; use at most %d"
+                                    .formatted(
+                                            Integer.toUnsignedString(request.getLimit()),
+                                            LIMIT_MAX)));
+        }
+        this.request = request;
+        this.access = access;
+        limit = request.getLimit() == 0 ? LIMIT_DEFAULT : request.getLimit();
+        page = new ListedStreams(limit);
+    }
+
+    /// {@return the page} Blocks on the storage. Call it once.
+    ///
+    /// @throws RefusedException if the token is not valid, or if this node cannot read its
+    ///   partition
+    public ListStreamsResponse read(PartitionTable partitions, Addresses addresses) {
+        if (request.getWholeName()) {
+            return lookUp(partitions, addresses);
+        }
+        if (request.hasByName() || request.getPageToken().isEmpty()) {
+            Optional<ListStreamsResponse> byName =
+                    new NameListing(request, access, partitions, new ListedStreams(limit))
+                            .read(addresses)
+                            // Other clients could not ask for the rest.
+                            .filter(found ->
+                                    request.hasByName()
+                                            || (!found.hasNextAfter()
+                                                    && found.getOtherPartitionsCount() == 0));
+            if (byName.isPresent()) {
+                return byName.get();
+            }
+        }
+        return scan(partitions, addresses);
+    }
+
+    private ListStreamsResponse scan(PartitionTable partitions, Addresses addresses) {
+        PageToken start = PageToken.parse(request.getPageToken());
+        Partition named = partitions.get(start.owner());
+        if (named == null || !named.hasBegun()) {
+            throw new RefusedException(ReadRefusals.notBegun(start.owner()));
+        }
+        boolean isFirst = true;
+        for (Partition owner : partitions.all()) {
+            if (owner.id().compareTo(start.owner()) < 0 || hasHandedOver(owner, partitions)) {
+                continue;
+            }
+            for (Partition searched : owner.withAncestors()) {
+                if (start.hasFinished(owner, searched)) {
+                    continue;
+                }
+                Refusal obstacle = findObstacle(owner, searched, addresses);
+                if (isFirst && obstacle != null) {
+                    throw new RefusedException(obstacle);
+                }
+                // After an obstacle, the client asks another node for the next page.
+                OptionalLong next =
+                        obstacle == null
+                                ? search(
+                                        partitions,
+                                        owner,
+                                        searched,
+                                        start.sequenceOf(owner, searched))
+                                : OptionalLong.of(0);
+                if (next.isPresent()) {
+                    return page.response()
+                            .setNextPageToken(
+                                    new PageToken(owner.id(), searched.id(), next.getAsLong())
+                                            .text())
+                            .build();
+                }
+                isFirst = false;
+            }
+        }
+        return page.response().build();
+    }
+
+    private ListStreamsResponse lookUp(PartitionTable partitions, Addresses addresses) {
+        String name = request.getPrefix();
+        if (name.isEmpty() || name.startsWith("$") || !access.canSee(name)) {
+            return page.response().build();
+        }
+        KeyPartitions ofKey = new KeyPartitions(partitions.allOfSlot(Slots.slotOf(name)));
+        for (Partition searched : ofKey.all()) {
+            Refusal obstacle = findObstacle(ofKey.owner(), searched, addresses);
+            if (obstacle != null) {
+                throw new RefusedException(obstacle);
+            }
+        }
+        StreamKey stream = new StreamKey(name, name);
+        if (ofKey.nextVersion(stream, ofKey.owner().published().watermark().index()) > 0) {
+            page.add(ofKey, stream);
+        }
+        return page.response().build();
+    }
+
+    /// {@return the reason why this node cannot search a partition for the streams of its owner}
+    static @Nullable Refusal findObstacle(
+            Partition owner, Partition searched, Addresses addresses) {
+        if (!owner.servesReads()) {
+            return PartitionRefusals.notReplica(owner.id(), owner.replicas(), addresses);
+        }
+        return owner.published().readable() && searched.published().readable()
+                ? null
+                : ReadRefusals.unreadable(owner.id());
+    }
+
+    static boolean hasHandedOver(Partition partition, PartitionTable partitions) {
+        List<Partition> begun = partition.begunChildren();
+        if (!begun.isEmpty()
+                && begun.size() < partitions.lineage().childrenOf(partition.id()).size()) {
+            throw new RefusedException(ReadRefusals.awaitingChildren(partition.id()));
+        }
+        return !begun.isEmpty();
+    }
+
+    /// {@return the sequence at which the next page begins; empty at the end of the partition}
+    private OptionalLong search(
+            PartitionTable partitions, Partition owner, Partition partition, long fromSequence) {
+        PartitionView confirmed = partition.published();
+        long lastIndex = confirmed.watermark().index();
+        long next = fromSequence;
+        while (next <= confirmed.lastSequence()) {
+            List<Entry> entries =
+                    partition.reader().transactions(next, Direction.FORWARD, lastIndex, READ_BYTES);
+            for (Entry entry : requireAny(entries, partition)) {
+                page.addWork(entry.lengthBytes());
+                Transaction transaction = entry.transaction();
+                Events event = transaction.events();
+                while (event.next()) {
+                    if (event.version() == 0
+                            && !transaction.isTrim()
+                            && event.sequence() >= next
+                            && event.stream().startsWith(request.getPrefix())
+                            && access.canSee(event)) {
+                        List<Partition> ofKey =
+                                partitions.allOfSlot(Slots.slotOf(transaction.partitionKey()));
+                        if (!ofKey.contains(owner)) {
+                            continue;
+                        }
+                        if (page.isFull()) {
+                            return OptionalLong.of(event.sequence());
+                        }
+                        page.add(
+                                new KeyPartitions(ofKey.subList(0, ofKey.indexOf(owner) + 1)),
+                                transaction.streams().get(event.streamPlace()));
+                        if (page.hasWorkedEnough()) {
+                            return OptionalLong.of(event.sequence() + 1);
+                        }
+                    }
+                }
+                next = transaction.lastSequence() + 1;
+            }
+            if (page.hasWorkedEnough()) {
+                return OptionalLong.of(next);
+            }
+        }
+        return OptionalLong.empty();
+    }
+
+    /// Confirmed entries are missing only if the replica has just been deleted for a rebuild.
+    private static List<Entry> requireAny(List<Entry> entries, Partition partition) {
+        if (entries.isEmpty()) {
+            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+        }
+        return entries;
+    }
+}

@@ -1,0 +1,64 @@
+package io.ridgeline.runtime.read.position;
+
+import io.ridgeline.engine.query.TrimmedEvents;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.event.StreamKey;
+import java.util.List;
+
+/// The partitions that have had a partition key, all readable on this node.
+///
+/// @param all oldest first; all but the last one have ended
+public record KeyPartitions(List<Partition> all) {
+    /// {@return the partition that has the key now}
+    public Partition owner() {
+        return all.getLast();
+    }
+
+    public List<Partition> ancestors() {
+        return all.subList(0, all.size() - 1);
+    }
+
+    /// {@return the version that the next event of a stream gets} May block on the disk.
+    ///
+    /// @param ownerIndex the last entry of the owner to consider
+    public long nextVersion(StreamKey stream, long ownerIndex) {
+        StreamVersionLookup lookup = new StreamVersionLookup(stream);
+        for (Partition partition : all.reversed()) {
+            long next = lookup.nextVersion(partition, lastIndex(partition, ownerIndex));
+            if (next > 0) {
+                return next;
+            }
+        }
+        return 0;
+    }
+
+    /// {@return the lowest version of a stream that has not been trimmed} May block on the disk.
+    ///
+    /// @param ownerIndex the last entry of the owner to consider
+    public long firstVersion(StreamKey stream, long ownerIndex) {
+        return all.stream()
+                .mapToLong(partition ->
+                        TrimmedEvents.of(
+                                        stream,
+                                        partition.reader(),
+                                        lastIndex(partition, ownerIndex))
+                                .firstVersion(stream))
+                .max()
+                .orElseThrow();
+    }
+
+    /// {@return the position up to which one of the partitions is read}
+    ///
+    /// @throws RefusedException if it is an ancestor that cannot be read at the moment
+    public ReadIndex.UpTo endOf(Partition partition, ReadIndex.UpTo ofOwner) {
+        return partition == owner()
+                ? ofOwner
+                : ReadIndex.UpTo.of(CallReadIndexes.readable(partition));
+    }
+
+    /// {@return the last entry to read in one of the partitions}
+    public long lastIndex(Partition partition, long ownerIndex) {
+        return partition == owner() ? ownerIndex : partition.published().watermark().index();
+    }
+}

@@ -1,0 +1,106 @@
+package io.ridgeline.runtime.read.position;
+
+import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.shard.PartitionTable;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Slots;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Finds the partitions of a read, and checks that this node can serve them. All methods throw
+/// [RefusedException] if it cannot. Thread-safe.
+public final class LocalPartitions {
+    private final NodeContext context;
+
+    /// @param context has the partitions
+    public LocalPartitions(NodeContext context) {
+        this.context = context;
+    }
+
+    /// {@return all partitions, unless the node is starting or stopping}
+    public PartitionTable table() {
+        context.requireNotStopping();
+        return context.partitions();
+    }
+
+    /// {@return a partition of clients}
+    public Partition partition(int number) {
+        PartitionId id = new PartitionId(number);
+        Partition partition = table().get(id);
+        if (partition == null) {
+            throw new RefusedException(PartitionRefusals.unknown(id));
+        }
+        return partition;
+    }
+
+    /// {@return the partitions of a key, which must be readable here}
+    public KeyPartitions localPartitionsOfKey(String partitionKey) {
+        if (partitionKey.isEmpty()) {
+            throw RefusedException.invalid("partition_key", "is empty");
+        }
+        KeyPartitions ofKey = new KeyPartitions(table().allOfSlot(Slots.slotOf(partitionKey)));
+        requireLocal(ofKey.owner());
+        for (Partition ancestor : ofKey.ancestors()) {
+            lastSequenceOfEnded(requireReadable(ancestor));
+        }
+        return ofKey;
+    }
+
+    /// {@return the given partition, which must be readable here}
+    public Partition requireReadable(Partition partition) {
+        CallReadIndexes.readable(requireLocal(partition));
+        return partition;
+    }
+
+    /// {@return the partitions with the given numbers, sorted and without duplicates; all
+    /// partitions if the list is empty}
+    public Collection<Partition> partitions(List<Integer> numbers) {
+        if (numbers.isEmpty()) {
+            return table().all();
+        }
+        SortedMap<PartitionId, Partition> selected = new TreeMap<>();
+        for (int number : numbers) {
+            Partition partition = partition(number);
+            selected.put(partition.id(), partition);
+        }
+        return selected.values();
+    }
+
+    /// {@return the [#partitions] with the given numbers, which must have a replica here}
+    public Collection<Partition> localPartitions(List<Integer> numbers) {
+        Collection<Partition> selected = partitions(numbers);
+        selected.forEach(this::requireLocal);
+        return selected;
+    }
+
+    /// {@return the given partition}
+    ///
+    /// @throws RefusedException if this node has no replica of it, or if it is being restored
+    public Partition requireLocal(Partition partition) {
+        if (!partition.hasBegun()) {
+            throw new RefusedException(ReadRefusals.planned(partition.id()));
+        } else if (!partition.servesReads()) {
+            throw new RefusedException(
+                    PartitionRefusals.notReplica(
+                            partition.id(), partition.replicas(), context.addresses()));
+        } else if (partition.published().isRestoring()) {
+            throw new RefusedException(ReadRefusals.restoring(partition.id()));
+        }
+        return partition;
+    }
+
+    /// {@return the last sequence of a parent, whose end this node must know}
+    public static long lastSequenceOfEnded(Partition parent) {
+        PartitionEnd end = parent.published().end();
+        if (end == null) {
+            throw new RefusedException(ReadRefusals.unreadable(parent.id()));
+        }
+        return end.lastSequence();
+    }
+}

@@ -1,0 +1,67 @@
+package io.ridgeline.runtime.refusal;
+
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.PartitionId;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+
+/// The errors about a partition that appends, reads and commands share.
+public final class PartitionRefusals {
+    private PartitionRefusals() {}
+
+    /// {@return the error for a request that a lock holds up}
+    public static Refusal locked(String subject, SortedMap<String, String> metadata) {
+        return new Refusal(
+                ErrorCode.LOCKED,
+                subject
+                        + " waits for the outcome of a transaction; try again, or see 'ridgeline transaction list'",
+                metadata);
+    }
+
+    /// {@return the error for a request to a node whose circuit breaker is open}
+    public static Refusal circuitOpen(
+            PartitionId partition, NodeId coordinator, long retryAfterMillis, Addresses addresses) {
+        SortedMap<String, String> metadata = addresses.hint(coordinator);
+        metadata.put("partition", partition.toString());
+        metadata.put("retry_after_millis", Long.toString(Math.max(1, retryAfterMillis)));
+        return new Refusal(
+                ErrorCode.CIRCUIT_OPEN,
+                "node %s, which coordinates partition %s, does not answer this node;"
+                                .formatted(coordinator, partition)
+                        + " nothing was written, try again later or at another node",
+                metadata);
+    }
+
+    /// {@return the error for a partition that does not exist}
+    public static Refusal unknown(PartitionId partition) {
+        return Refusal.of(
+                ErrorCode.NOT_FOUND,
+                "no partition " + partition,
+                Map.of("partition", partition.toString()));
+    }
+
+    /// {@return the error for a partition that has no replica on this node}
+    public static Refusal notReplica(
+            PartitionId partition, List<NodeId> replicas, Addresses addresses) {
+        String names = String.join(",", replicas.stream().map(NodeId::name).toList());
+        String known =
+                String.join(
+                        ",",
+                        replicas.stream()
+                                .map(addresses::of)
+                                .filter(address -> !address.isEmpty())
+                                .toList());
+        return Refusal.of(
+                ErrorCode.NOT_REPLICA,
+                "partition " + partition + " is not on this node; ask one of " + names,
+                Map.of(
+                        "partition",
+                        partition.toString(),
+                        "replicas",
+                        names,
+                        "replica_addresses",
+                        known));
+    }
+}

@@ -1,0 +1,109 @@
+package io.ridgeline.runtime.repair;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.ExportReplicaResponse;
+import io.ridgeline.engine.query.TrimmedEvents;
+import io.ridgeline.engine.state.PartitionStatus;
+import io.ridgeline.runtime.access.InternalStreams;
+import io.ridgeline.runtime.command.CommandRefusals;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.wire.ProtoOutput;
+import io.ridgeline.runtime.wire.RecordedEventWriter;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.LogReader;
+import io.ridgeline.spi.storage.StorageException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
+/// Reads a page of the events of a fenced replica.
+///
+/// Events above its watermark are included: the lost coordinator may have acknowledged them.
+final class ReplicaExport {
+    /// Small, because the client looks up all events of a page at once.
+    private static final int PAGE_BYTES = 16 << 10;
+
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(10);
+
+    private ReplicaExport() {}
+
+    /// {@return the page} Blocks on the shard and on the disk.
+    ///
+    /// @throws RefusedException if the replica is not fenced, or cannot be read
+    static ExportReplicaResponse read(Partition partition, long fromSequence) {
+        PartitionStatus status =
+                status(partition.loop().status(), STATUS_TIMEOUT).get(partition.id());
+        if (status == null || !status.fenced()) {
+            throw refused(partition, "the replica on this node is not fenced; see the status");
+        }
+        ProtoOutput out = new ProtoOutput(PAGE_BYTES);
+        try {
+            LogReader reader = partition.reader();
+            long lastIndex = status.last().index();
+            long next = fromSequence;
+            // An empty response ends the export, so pages of trimmed events are passed over.
+            while (out.length() == 0) {
+                List<Entry> entries =
+                        reader.transactions(next, Direction.FORWARD, lastIndex, PAGE_BYTES);
+                if (entries.isEmpty()) {
+                    break;
+                }
+                TrimmedEvents trimmed =
+                        TrimmedEvents.among(entries, reader, status.watermark().index());
+                for (Entry entry : entries) {
+                    Transaction transaction = entry.transaction();
+                    Events events = transaction.events();
+                    while (out.length() < PAGE_BYTES && events.next()) {
+                        if (events.sequence() >= next
+                                && !trimmed.contains(transaction, events)
+                                && !events.stream().equals(InternalStreams.SCHEMAS)) {
+                            RecordedEventWriter.write(
+                                    out,
+                                    ExportReplicaResponse.EVENTS_FIELD_NUMBER,
+                                    partition.id(),
+                                    status.history(),
+                                    transaction,
+                                    events,
+                                    false);
+                        }
+                    }
+                    next = transaction.lastSequence() + 1;
+                }
+            }
+            return ExportReplicaResponse.parseFrom(out.toByteArray());
+        } catch (StorageException e) {
+            throw refused(
+                    partition,
+                    "event %d cannot be read (%s); export another replica, or rejoin without an export"
+                            .formatted(fromSequence, e.getMessage()));
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static RefusedException refused(Partition partition, String reason) {
+        return new RefusedException(CommandRefusals.refused(partition.id(), reason));
+    }
+
+    /// {@return the answer of a shard}
+    ///
+    /// @throws RefusedException if there is none in time
+    static <T> T status(CompletableFuture<T> answer, Duration timeout) {
+        try {
+            return answer.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).join();
+        } catch (CompletionException _) {
+            throw new RefusedException(
+                    Refusal.of(
+                            ErrorCode.NOT_READY,
+                            "the bucket of the replica does not respond; see 'ridgeline health'"));
+        }
+    }
+}

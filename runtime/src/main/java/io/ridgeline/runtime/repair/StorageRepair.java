@@ -1,0 +1,132 @@
+package io.ridgeline.runtime.repair;
+
+import io.ridgeline.engine.log.RestoredVote;
+import io.ridgeline.runtime.cluster.ClusterRecord;
+import io.ridgeline.runtime.cluster.PersistentNodeState;
+import io.ridgeline.runtime.config.NodeConfiguration;
+import io.ridgeline.runtime.layout.LayoutStore;
+import io.ridgeline.runtime.provider.ProviderKind;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.storage.Condition;
+import io.ridgeline.spi.storage.EventStorage;
+import io.ridgeline.spi.storage.EventStorageProvider;
+import io.ridgeline.spi.storage.LogBucket;
+import io.ridgeline.spi.storage.LogState;
+import io.ridgeline.spi.storage.PartitionLog;
+import io.ridgeline.spi.storage.StorageException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// Repairs damage that a start cannot repair by itself. The node must not be running.
+///
+/// Partitions without other replicas give up the entries that cannot be read. Partitions with other
+/// replicas are normally rebuilt from those, as long as enough of them vote. Here, only the votes
+/// of the partitions that the operator names are restored.
+public final class StorageRepair {
+    private final NodeId self;
+    private final boolean dryRun;
+    private final Predicate<PartitionId> restored;
+    private final List<Finding> findings = new ArrayList<>();
+    private int checked;
+
+    /// The result of a repair, or of a dry run.
+    ///
+    /// @param partitions the number of partitions that were checked
+    /// @param findings one for each partition with a problem
+    public record Report(int partitions, List<Finding> findings) {
+        public Report {
+            findings = List.copyOf(findings);
+        }
+    }
+
+    /// A partition with a problem.
+    ///
+    /// @param partition the number of the partition
+    /// @param action the action that was taken
+    /// @param eventsGivenUp the number of events that were replaced by placeholders
+    /// @param history the history of the partition after the repair; above 0 if it ever lost events
+    /// @param reason the problem, for the operator
+    public record Finding(
+            PartitionId partition, Action action, long eventsGivenUp, int history, String reason) {}
+
+    /// An action of a repair.
+    public enum Action {
+        /// The entries that cannot be read were given up, and the partition continues without them.
+        GAVE_UP,
+        /// The replica on this node votes again.
+        VOTE_RESTORED,
+        /// None: other replicas will repair or rebuild this one once the node runs.
+        LEFT_TO_OTHERS
+    }
+
+    private StorageRepair(NodeId self, boolean dryRun, Predicate<PartitionId> restored) {
+        this.self = self;
+        this.dryRun = dryRun;
+        this.restored = restored;
+    }
+
+    /// Repairs the data folder of a configuration.
+    ///
+    /// @param dryRun whether to change nothing and only report
+    /// @param restored the partitions whose votes are restored; must be the same on all of their
+    ///   nodes
+    /// @throws StorageException if a running node uses the data, or if it cannot be read at all
+    public static Report run(
+            NodeConfiguration configuration, boolean dryRun, Predicate<PartitionId> restored) {
+        EventStorage storage =
+                configuration
+                        .provider(ProviderKind.STORAGE, EventStorageProvider.class)
+                        .call((provider, context) -> provider.repair(context, dryRun));
+        try (storage) {
+            StorageRepair repair = new StorageRepair(configuration.node(), dryRun, restored);
+            return PersistentNodeState.storedRecord(storage, configuration.dataFolder())
+                    .map(record -> repair.run(storage, record))
+                    .orElseGet(() -> new Report(0, List.of()));
+        }
+    }
+
+    private Report run(EventStorage storage, ClusterRecord record) {
+        for (int bucket = 0; bucket < record.buckets(); bucket++) {
+            Set<PartitionId> sole = new LayoutStore(storage).unreplicated(record, self, bucket);
+            LogBucket logs = storage.bucket(bucket, sole);
+            for (PartitionId partition : logs.partitions()) {
+                checked++;
+                repair(partition, logs.open(partition), sole.contains(partition));
+            }
+        }
+        return new Report(checked, findings);
+    }
+
+    private void repair(PartitionId partition, PartitionLog log, boolean isSole) {
+        Condition condition = log.state().condition();
+        if (restored.test(partition) && !isSole) {
+            String reason = condition instanceof Condition.Blank(String why) ? why : "as requested";
+            if (dryRun || RestoredVote.restore(log, self)) {
+                add(partition, Action.VOTE_RESTORED, 0, log.state(), reason);
+                return;
+            }
+        }
+        switch (condition) {
+            case Condition.Clean _ -> {}
+            case Condition.GaveUp(long events, String reason) ->
+                    add(partition, Action.GAVE_UP, events, log.state(), reason);
+            case Condition.Blank(String reason) ->
+                    add(partition, Action.LEFT_TO_OTHERS, 0, log.state(), reason);
+            case Condition.Damaged(var ranges) ->
+                    add(
+                            partition,
+                            Action.LEFT_TO_OTHERS,
+                            0,
+                            log.state(),
+                            "damaged entries: " + ranges);
+        }
+    }
+
+    private void add(
+            PartitionId partition, Action action, long events, LogState state, String reason) {
+        findings.add(new Finding(partition, action, events, state.hardState().history(), reason));
+    }
+}

@@ -1,0 +1,34 @@
+package io.ridgeline.runtime.subscribe;
+
+import io.grpc.ServerCall;
+import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.runtime.call.UnreadResponses;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.wire.EncodedMessage;
+
+/// The entry point for subscriptions: it begins their calls, on the threads of reads. Thread-safe.
+public final class SubscribeService {
+    private final ReadService reads;
+    private final UnreadResponses unreadResponses;
+    private final Subscriptions open;
+
+    /// @param unreadResponses shared by all calls of the node
+    public SubscribeService(
+            NodeContext context, ReadService reads, UnreadResponses unreadResponses) {
+        this.reads = reads;
+        this.unreadResponses = unreadResponses;
+        open = new Subscriptions(context, reads.executor(), reads.settings());
+    }
+
+    /// {@return the listener for a `Subscribe` call}
+    public ServerCall.Listener<SubscribeRequest> subscribe(
+            ServerCall<SubscribeRequest, EncodedMessage> call) {
+        return new SubscribeCall(call, reads, open, unreadResponses);
+    }
+
+    /// {@return the open subscriptions}
+    public Subscriptions open() {
+        return open;
+    }
+}

@@ -1,0 +1,45 @@
+package io.ridgeline.runtime.thread;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/// Creates threads that end by themselves. [NodeThreads] has those that end with the node.
+///
+/// All are platform threads, because the storage must not be called from a virtual thread (decision
+/// 20). Their names begin with `ridgeline-`.
+public final class Threads {
+    private Threads() {}
+
+    /// {@return a started daemon thread}
+    public static Thread start(String name, Runnable task) {
+        return named(name).daemon().start(task);
+    }
+
+    /// {@return a thread that keeps the process alive once it is started}
+    public static Thread unstarted(String name, Runnable task) {
+        return named(name).daemon(false).unstarted(task);
+    }
+
+    /// {@return an executor that runs its tasks in order, and has a thread only while there is
+    /// work}
+    public static Executor queue(String name, int queuedMax) {
+        return new ThreadPoolExecutor(
+                0,
+                1,
+                1,
+                TimeUnit.MINUTES,
+                new LinkedBlockingQueue<>(queuedMax),
+                named(name).daemon().factory());
+    }
+
+    /// {@return a timer that never stops, and has a thread only while there is work}
+    public static TimerThread timer(String name) {
+        return new TimerThread(name);
+    }
+
+    static Thread.Builder.OfPlatform named(String name) {
+        return Thread.ofPlatform().name("ridgeline-" + name);
+    }
+}

@@ -1,6 +1,0 @@
-/// The users that commands manage for the whole cluster, and their exchange between nodes (decision
-/// 37).
-@NullMarked
-package io.ridgeline.runtime.users;
-
-import org.jspecify.annotations.NullMarked;
