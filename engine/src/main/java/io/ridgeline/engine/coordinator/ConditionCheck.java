@@ -2,6 +2,7 @@ package io.ridgeline.engine.coordinator;
 
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.query.QueryCursor;
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
@@ -11,7 +12,7 @@ import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.state.Fork;
 import io.ridgeline.spi.event.Events;
-import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.Search;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,18 +122,26 @@ final class ConditionCheck {
                     lastIndex,
                     lastSequence,
                     cursor.examined() == 0 ? FIRST_PAGE_BYTES : PAGE_BYTES,
-                    (transaction, event) -> {
-                        StreamKey stream = transaction.streams().get(event.streamPlace());
-                        // A trim reaches the ancestors later.
-                        if (searched == log
-                                || event.version() >= log.ancestry().firstVersion(stream)) {
-                            conflict.add(conflictWith(searched, event));
-                        }
-                        return conflict.isEmpty();
+                    entries -> trimmedAmong(entries, searched, search.partitionKey()),
+                    (_, event) -> {
+                        conflict.add(conflictWith(searched, event));
+                        return false;
                     });
             examined = examinedBefore + cursor.examined();
         }
         return conflict.isEmpty() ? null : conflict.getFirst();
+    }
+
+    /// A trim reaches the ancestors later, so those of all newer logs count, too.
+    private HiddenEvents trimmedAmong(List<Entry> entries, ReplicaLog searched, String key) {
+        HiddenEvents hidden = HiddenEvents.among(entries, searched.reader(), searched.lastIndex());
+        for (ReplicaLog newer : log.ancestry().logsOf(key)) {
+            if (newer == searched) {
+                break;
+            }
+            hidden = hidden.plus(HiddenEvents.among(entries, newer.reader(), newer.lastIndex()));
+        }
+        return hidden;
     }
 
     /// {@return whether the events up to a position are those of a log} (D3) In an ancestor, it may

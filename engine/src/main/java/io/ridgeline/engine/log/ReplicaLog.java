@@ -4,7 +4,7 @@ import io.ridgeline.engine.ProtocolViolation;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.lineage.PartitionEnd;
-import io.ridgeline.engine.query.TrimmedEvents;
+import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.state.Placement;
 import io.ridgeline.spi.PartitionId;
@@ -287,7 +287,7 @@ public final class ReplicaLog {
 
     /// {@return the lowest version of a stream that the trims up to an index have kept}
     public long firstVersion(StreamKey stream, long lastIndexMax) {
-        return TrimmedEvents.of(stream, reader(), lastIndexMax).firstVersion(stream);
+        return HiddenEvents.of(stream, reader(), lastIndexMax).firstVersion(stream);
     }
 
     /// Puts a damaged entry back.

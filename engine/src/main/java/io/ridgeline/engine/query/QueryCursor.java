@@ -62,36 +62,34 @@ public final class QueryCursor {
                 lastIndex,
                 lastSequence,
                 bytesMax,
-                entries -> TrimmedEvents.among(entries, reader, lastIndex),
+                entries -> HiddenEvents.among(entries, reader, lastIndex),
                 onMatch);
     }
 
     /// Searches the next page of a partition to which the trims of other logs apply too.
     ///
-    /// @param trims finds the trimmed events among the entries of a page
+    /// @param hiding finds the hidden events among the entries of a page
     public void read(
             LogReader reader,
             long lastIndex,
             long lastSequence,
             int bytesMax,
-            Function<List<Entry>, TrimmedEvents> trims,
+            Function<List<Entry>, HiddenEvents> hiding,
             BiPredicate<Transaction, Events> onMatch) {
         if (position >= lastSequence) {
             return;
         }
         Search.Page page = reader.search(search.after(position), lastIndex, bytesMax);
-        TrimmedEvents trimmed = trims.apply(page.candidates());
+        HiddenEvents hidden = hiding.apply(page.candidates());
         long bytes = 0;
         for (Entry entry : page.candidates()) {
             bytes += entry.lengthBytes();
             Transaction transaction = entry.transaction();
             Events event = transaction.events();
             while (event.next()) {
-                if (event.sequence() > position
-                        && matches(transaction, event)
-                        && !trimmed.contains(transaction, event)) {
+                if (event.sequence() > position && matches(transaction, event)) {
                     position = event.sequence();
-                    if (!onMatch.test(transaction, event)) {
+                    if (!hidden.show(transaction, event, onMatch, () -> true)) {
                         return;
                     }
                 }

@@ -1,4 +1,5 @@
-/// Finds the events that match a query, and hides trimmed ones, for readers and for conditions.
+/// Finds the events that match a query, and hides trimmed and skipped ones, for readers and for
+/// conditions.
 @NullMarked
 package io.ridgeline.engine.query;
 

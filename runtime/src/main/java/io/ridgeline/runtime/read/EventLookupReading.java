@@ -3,7 +3,6 @@ package io.ridgeline.runtime.read;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.runtime.call.StreamingCall.Step;
-import io.ridgeline.runtime.read.cursor.PlaceholderSink;
 import io.ridgeline.runtime.read.cursor.Trims;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.LocalPartitions;
@@ -133,15 +132,15 @@ final class EventLookupReading implements Reading {
         while (event.next()) {
             if (event.place() == location.place()) {
                 return context.access().canSee(event)
-                        && !Trims.of(
+                        && Trims.of(
                                         transaction.streams().get(event.streamPlace()),
                                         partition,
                                         readableIndex(partition))
-                                .contains(transaction, event)
-                        && PlaceholderSink.of(
-                                        partition,
-                                        (_, shown, only) -> write(partition, shown, only, output))
-                                .accept(partition, transaction, event);
+                                .show(
+                                        transaction,
+                                        event,
+                                        (shown, only) -> write(partition, shown, only, output),
+                                        () -> false);
             }
         }
         throw new IllegalStateException("no event at place " + location.place());

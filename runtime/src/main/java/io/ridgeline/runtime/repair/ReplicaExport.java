@@ -3,7 +3,7 @@ package io.ridgeline.runtime.repair;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.ExportReplicaResponse;
-import io.ridgeline.engine.query.TrimmedEvents;
+import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.runtime.access.InternalStreams;
 import io.ridgeline.runtime.command.CommandRefusals;
@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 
 /// Reads a page of the events of a fenced replica.
 ///
@@ -45,6 +46,18 @@ final class ReplicaExport {
             throw refused(partition, "the replica on this node is not fenced; see the status");
         }
         ProtoOutput out = new ProtoOutput(PAGE_BYTES);
+        BiPredicate<Transaction, Events> writer =
+                (transaction, event) -> {
+                    RecordedEventWriter.write(
+                            out,
+                            ExportReplicaResponse.EVENTS_FIELD_NUMBER,
+                            partition.id(),
+                            status.history(),
+                            transaction,
+                            event,
+                            false);
+                    return true;
+                };
         try {
             LogReader reader = partition.reader();
             long lastIndex = status.last().index();
@@ -56,23 +69,15 @@ final class ReplicaExport {
                 if (entries.isEmpty()) {
                     break;
                 }
-                TrimmedEvents trimmed =
-                        TrimmedEvents.among(entries, reader, status.watermark().index());
+                HiddenEvents trimmed =
+                        HiddenEvents.among(entries, reader, status.watermark().index());
                 for (Entry entry : entries) {
                     Transaction transaction = entry.transaction();
                     Events events = transaction.events();
                     while (out.length() < PAGE_BYTES && events.next()) {
                         if (events.sequence() >= next
-                                && !trimmed.contains(transaction, events)
                                 && !events.stream().equals(InternalStreams.SCHEMAS)) {
-                            RecordedEventWriter.write(
-                                    out,
-                                    ExportReplicaResponse.EVENTS_FIELD_NUMBER,
-                                    partition.id(),
-                                    status.history(),
-                                    transaction,
-                                    events,
-                                    false);
+                            trimmed.show(transaction, events, writer, () -> true);
                         }
                     }
                     next = transaction.lastSequence() + 1;

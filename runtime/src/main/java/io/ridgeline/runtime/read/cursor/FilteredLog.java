@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.read.cursor;
 
+import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.state.SkippedEvent;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.shard.Partition;
@@ -30,7 +31,7 @@ final class FilteredLog {
         this.partition = partition;
         this.direction = direction;
         this.selection = selection;
-        wantsSkipped = filter.namesType(PlaceholderSink.TYPE);
+        wantsSkipped = filter.namesType(HiddenEvents.PLACEHOLDER_TYPE);
         wantsGivenUp =
                 filter.namesType(Condition.GIVEN_UP_TYPE)
                         || selection.streamPrefixes().stream()

@@ -2,8 +2,8 @@ package io.ridgeline.runtime.read.cursor;
 
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.query.QueryCursor;
-import io.ridgeline.engine.query.TrimmedEvents;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.read.position.ReadRefusals;
@@ -20,6 +20,8 @@ import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.StreamEntries;
 import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A moving position in a partition, in one of its keys, or in one of its streams. It counts
@@ -172,12 +174,11 @@ public final class PartitionCursor {
         if (direction == Direction.BACKWARD && next < 0) {
             return false;
         }
-        EventSink visible = PlaceholderSink.of(partition, sink);
         if (query != null) {
-            return readKey(query, end, bytesMax, visible);
+            return readKey(query, end, bytesMax, sink);
         }
         if (stream != null) {
-            return readStream(stream, end.index(), bytesMax, visible);
+            return readStream(stream, end.index(), bytesMax, sink);
         }
         List<Entry> entries =
                 filtered == null
@@ -189,7 +190,7 @@ public final class PartitionCursor {
             // A subscription does not search this range again.
             next = direction == Direction.FORWARD ? Math.max(next, end.lastSequence() + 1) : -1;
         }
-        return readEntries(entries, Trims.among(entries, partition, end.index()), visible);
+        return readEntries(entries, Trims.among(entries, partition, end.index()), sink);
     }
 
     private boolean readKey(QueryCursor matches, ReadIndex.UpTo end, int bytesMax, EventSink sink) {
@@ -222,20 +223,20 @@ public final class PartitionCursor {
             afterSequence = -1;
         }
         LogReader reader = partition.reader();
-        TrimmedEvents trimmed = Trims.of(key, partition, lastIndex);
-        if (next < trimmed.firstVersion(key)) {
+        HiddenEvents hidden = Trims.of(key, partition, lastIndex);
+        if (next < hidden.firstVersion(key)) {
             if (direction == Direction.BACKWARD) {
                 return false;
             }
-            next = trimmed.firstVersion(key);
+            next = hidden.firstVersion(key);
             writer.onGap();
         }
         if (direction == Direction.BACKWARD) {
             return readEntries(
-                    reader.stream(key, next, direction, lastIndex, bytesMax), trimmed, sink);
+                    reader.stream(key, next, direction, lastIndex, bytesMax), hidden, sink);
         }
         StreamEntries page = reader.streamPage(key, next, lastIndex, bytesMax);
-        if (!readEntries(page.entries(), trimmed, sink)) {
+        if (!readEntries(page.entries(), hidden, sink)) {
             return false;
         }
         Transaction last = page.entries().getLast().transaction();
@@ -246,15 +247,16 @@ public final class PartitionCursor {
         return true;
     }
 
-    private boolean readEntries(List<Entry> entries, TrimmedEvents trimmed, EventSink sink) {
-        EventSink remaining =
-                (_, transaction, event) -> {
-                    if (trimmed.contains(transaction, event)) {
-                        writer.onGap();
-                        return true;
-                    }
-                    return sink.accept(partition, transaction, event);
+    private boolean readEntries(List<Entry> entries, HiddenEvents hidden, EventSink sink) {
+        BiPredicate<Transaction, Events> reader =
+                (shown, event) -> sink.accept(partition, shown, event);
+        BooleanSupplier skipGap =
+                () -> {
+                    writer.onGap();
+                    return true;
                 };
+        EventSink remaining =
+                (_, transaction, event) -> hidden.show(transaction, event, reader, skipGap);
         for (Entry entry : entries) {
             Transaction transaction = entry.transaction();
             boolean more =

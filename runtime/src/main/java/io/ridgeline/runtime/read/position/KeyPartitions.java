@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.read.position;
 
-import io.ridgeline.engine.query.TrimmedEvents;
+import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.StreamKey;
@@ -39,7 +39,7 @@ public record KeyPartitions(List<Partition> all) {
     public long firstVersion(StreamKey stream, long ownerIndex) {
         return all.stream()
                 .mapToLong(partition ->
-                        TrimmedEvents.of(
+                        HiddenEvents.of(
                                         stream,
                                         partition.reader(),
                                         lastIndex(partition, ownerIndex))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.Tag;
+import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.QuorumInUse;
 import io.ridgeline.engine.state.Role;
@@ -26,7 +27,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /// Uses a transaction with the sequences 40 to 42.
-class PlaceholderSinkTest {
+class PlaceholderTest {
     private static final int HISTORY = 3;
 
     private final Partition partition = QuietLoop.partition(new PartitionId(7));
@@ -79,19 +80,20 @@ class PlaceholderSinkTest {
                         null));
     }
 
-    /// Sends all events through a sink, and returns what arrives on the wire.
+    /// Shows all events, and returns what arrives on the wire.
     private List<RecordedEvent> send() {
-        EventSink sink = PlaceholderSink.of(partition, this::receive);
+        HiddenEvents hidden = HiddenEvents.NONE.skipping(partition.published().skipped());
         Events events = transaction.events();
         while (events.next()) {
-            assertThat(sink.accept(partition, transaction, events)).isTrue();
+            assertThat(hidden.show(transaction, events, this::receive, () -> false)).isTrue();
         }
         return received;
     }
 
-    private boolean receive(Partition from, Transaction in, Events event) {
+    private boolean receive(Transaction in, Events event) {
         ProtoOutput out = new ProtoOutput(100);
-        RecordedEventWriter.write(out, 1, from.id(), from.published().history(), in, event, false);
+        RecordedEventWriter.write(
+                out, 1, partition.id(), partition.published().history(), in, event, false);
         try {
             received.addAll(
                     io.ridgeline.api.v1.ReadResponse.parseFrom(out.toByteArray()).getEventsList());
@@ -99,13 +101,6 @@ class PlaceholderSinkTest {
             throw new AssertionError(e);
         }
         return true;
-    }
-
-    @Test
-    void aPartitionWithoutSkippedEventsNeedsNoReplacement() {
-        skip();
-        EventSink sink = this::receive;
-        assertThat(PlaceholderSink.of(partition, sink)).isSameAs(sink);
     }
 
     @Test

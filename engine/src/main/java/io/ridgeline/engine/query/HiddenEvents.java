@@ -1,0 +1,130 @@
+package io.ridgeline.engine.query;
+
+import io.ridgeline.engine.state.SkippedEvents;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.NewEvent;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.LogReader;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+
+/// Decides what readers and conditions see of each stored event.
+///
+/// Events that a trim has deleted do not exist, whether or not their space is free yet, and neither
+/// do the trims themselves (X3). A skipped event has a placeholder with its id, position and time,
+/// but another type and no content (S2).
+public final class HiddenEvents {
+    /// The type of placeholders. Clients cannot append events whose type begins with `$`.
+    public static final String PLACEHOLDER_TYPE = "$skipped";
+
+    /// Hides only purged events and the trims themselves.
+    public static final HiddenEvents NONE = new HiddenEvents(Map.of());
+
+    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
+
+    private final Map<StreamKey, Long> firstVersions;
+    private final SkippedEvents skipped;
+
+    private HiddenEvents(Map<StreamKey, Long> firstVersions) {
+        this(firstVersions, SkippedEvents.NONE);
+    }
+
+    private HiddenEvents(Map<StreamKey, Long> firstVersions, SkippedEvents skipped) {
+        this.firstVersions = firstVersions;
+        this.skipped = skipped;
+    }
+
+    /// {@return the trimmed events among some transactions}
+    ///
+    /// @param lastIndex the last entry whose trim counts
+    public static HiddenEvents among(List<Entry> transactions, LogReader reader, long lastIndex) {
+        if (transactions.isEmpty() || !reader.mayHaveTrims()) {
+            return NONE;
+        }
+        Set<StreamKey> streams = new LinkedHashSet<>();
+        transactions.forEach(entry -> streams.addAll(entry.transaction().streams()));
+        return new HiddenEvents(reader.firstVersions(streams, lastIndex));
+    }
+
+    /// {@return the trimmed events of a stream}
+    ///
+    /// @param lastIndex the last entry whose trim counts
+    public static HiddenEvents of(StreamKey stream, LogReader reader, long lastIndex) {
+        return reader.mayHaveTrims()
+                ? new HiddenEvents(reader.firstVersions(Set.of(stream), lastIndex))
+                : NONE;
+    }
+
+    /// {@return the events that these or other trims have deleted}
+    public HiddenEvents plus(HiddenEvents other) {
+        if (other.firstVersions.isEmpty()) {
+            return this;
+        }
+        Map<StreamKey, Long> highest = new HashMap<>(firstVersions);
+        other.firstVersions.forEach((stream, version) -> highest.merge(stream, version, Math::max));
+        return new HiddenEvents(highest, skipped);
+    }
+
+    /// {@return the same trims, with placeholders for some events}
+    public HiddenEvents skipping(SkippedEvents events) {
+        return events.isEmpty() ? this : new HiddenEvents(firstVersions, events);
+    }
+
+    /// {@return the lowest version of a stream that has not been trimmed}
+    public long firstVersion(StreamKey stream) {
+        return firstVersions.isEmpty() ? 0 : firstVersions.getOrDefault(stream, 0L);
+    }
+
+    /// Passes an event or its placeholder to a reader, unless it is trimmed.
+    ///
+    /// @return the result of the reader, or of `ifTrimmed`
+    public boolean show(
+            Transaction transaction,
+            Events event,
+            BiPredicate<Transaction, Events> reader,
+            BooleanSupplier ifTrimmed) {
+        if (isTrimmed(transaction, event)) {
+            return ifTrimmed.getAsBoolean();
+        } else if (skipped.isEmpty() || skipped.get(event.sequence()) == null) {
+            return reader.test(transaction, event);
+        }
+        Transaction placeholder = placeholder(transaction.partitionKey(), event);
+        Events only = placeholder.events();
+        only.next();
+        return reader.test(placeholder, only);
+    }
+
+    private boolean isTrimmed(Transaction transaction, Events event) {
+        // A replica that catches up gets purged events before their trim (X5).
+        return event.isPurged()
+                || transaction.isTrim()
+                || event.version() < firstVersion(transaction.streams().get(event.streamPlace()));
+    }
+
+    private static Transaction placeholder(String partitionKey, Events event) {
+        Transaction placeholder =
+                Transaction.of(
+                        partitionKey,
+                        List.of(
+                                new NewEvent(
+                                        event.id(),
+                                        event.stream(),
+                                        PLACEHOLDER_TYPE,
+                                        "",
+                                        event.createdMicros(),
+                                        0,
+                                        List.of(),
+                                        NOTHING,
+                                        NOTHING)));
+        placeholder.assign(event.sequence(), new long[] {event.version()});
+        return placeholder;
+    }
+}
