@@ -76,7 +76,8 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
                     ServerCommands.Storage.class,
                     ServerCommands.Identity.class,
                     ServerCommands.Cluster.class,
-                    UserCommand.class);
+                    UserCommand.class,
+                    CompletionCommand.class);
 
     @Spec CommandSpec spec;
     @Mixin CommonOptions common;

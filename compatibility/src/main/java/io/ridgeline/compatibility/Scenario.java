@@ -101,6 +101,7 @@ final class Scenario {
                 "config show --data single --host 127.0.0.1 --port 0 --management-port 0 --node n7"
                         + " --config node.properties -Dridgeline.replicas=1");
         run("providers");
+        run("completion");
         run("identity create --data single");
         run("identity show --data single");
         run(

@@ -9,8 +9,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Describes the commands of the server program from their help. Their parser has no model, so the
-/// [Scenario] proves that each command and option of the help works.
+/// Describes the commands of the server program from their help. The [Scenario] proves that each
+/// command and option of the help works.
 ///
 /// @param pages the main help, and the help of each command that it refers to
 record ServerCommands(List<HelpPage> pages) {

@@ -54,6 +54,7 @@ class CompletenessIT {
                     "backup list",
                     "balance",
                     "bench",
+                    "completion",
                     "event skip",
                     "get",
                     "health",

@@ -1,5 +1,6 @@
 package io.ridgeline.server;
 
+import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.runtime.provider.SelectedProvider;
@@ -16,7 +17,7 @@ final class IdentityCommand {
     /// Prints the identity.
     ///
     /// @throws ConfigurationException if the node has none
-    static void show(NodeConfiguration configuration, boolean json) {
+    static int show(NodeConfiguration configuration, boolean json) {
         TransportIdentity identity =
                 provider(configuration)
                         .call(TransportProvider::identity)
@@ -26,31 +27,34 @@ final class IdentityCommand {
                                                 + configuration.node()
                                                 + " has no identity yet; create one with:"
                                                 + " ridgeline identity create"));
-        print(configuration, identity, json);
+        return print(configuration, identity, json);
     }
 
     /// Creates an identity and prints it.
     ///
     /// @throws ConfigurationException if the node has one already
-    static void create(NodeConfiguration configuration, boolean json) {
-        print(configuration, provider(configuration).call(TransportProvider::createIdentity), json);
+    static int create(NodeConfiguration configuration, boolean json) {
+        return print(
+                configuration,
+                provider(configuration).call(TransportProvider::createIdentity),
+                json);
     }
 
     private static SelectedProvider<TransportProvider> provider(NodeConfiguration configuration) {
         return configuration.provider(ProviderKind.TRANSPORT, TransportProvider.class);
     }
 
-    private static void print(
+    private static int print(
             NodeConfiguration configuration, TransportIdentity identity, boolean json) {
         List<String> addresses = identity.addresses();
         if (json) {
             System.out.println(
-                    new JsonObject()
+                    new JsonFields()
                             .put("node", configuration.node().toString())
                             .put("peerId", identity.identity())
                             .put("multiaddr", addresses.getFirst())
                             .put("multiaddrs", addresses));
-            return;
+            return 0;
         }
         System.out.println("node       " + configuration.node());
         System.out.println("PeerId     " + identity.identity());
@@ -59,5 +63,6 @@ final class IdentityCommand {
         System.out.println("Add this to the list of members of every node:");
         // The address contains the identity.
         System.out.println("  " + configuration.node() + "=" + addresses.getFirst());
+        return 0;
     }
 }

@@ -2,12 +2,18 @@ package io.ridgeline.server;
 
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.annotations.QuarkusMain;
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.admin.syntax.ServerCommand;
+import io.ridgeline.admin.syntax.ServerSyntax;
 import io.ridgeline.runtime.config.ConfigSetting;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.config.TlsProperties;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.runtime.repair.StorageVerification;
+import io.ridgeline.server.command.Arguments;
+import io.ridgeline.server.command.CommandError;
+import io.ridgeline.server.command.UsageException;
 import io.ridgeline.server.dev.DevCommand;
 import io.ridgeline.server.setup.ClusterCommand;
 import io.ridgeline.spi.config.ConfigurationException;
@@ -18,6 +24,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
+import picocli.CommandLine.ParameterException;
 
 /// The entry point of the command `ridgeline`.
 @QuarkusMain
@@ -31,76 +38,71 @@ public final class Main {
     /// Runs a command. The exit code is 0 for success, 1 for an error, and 2 for invalid arguments.
     public static void main(String... args) {
         List<String> arguments = List.of(args);
+        boolean json = arguments.contains("--json");
         Utf8Text.encodeOutput();
         try {
             Utf8Text.requireIntactArguments(arguments);
             Utf8Text.requireIntactVariables(System.getenv());
         } catch (ConfigurationException e) {
-            System.exit(fail(e, arguments.contains("--json")));
+            System.exit(fail(e, json));
         }
-        if (!arguments.isEmpty() && arguments.getFirst().equals("dev")) {
-            System.exit(DevCommand.run(arguments.subList(1, arguments.size())));
-        }
-        if (!arguments.isEmpty() && arguments.getFirst().equals("user")) {
-            System.exit(UserCommand.run(arguments.subList(1, arguments.size())));
-        }
-        if (!arguments.isEmpty() && arguments.getFirst().equals("cluster")) {
-            System.exit(ClusterCommand.run(arguments.subList(1, arguments.size())));
-        }
+        ServerSyntax syntax = ServerSyntax.of(args.length == 0 ? "" : args[0]);
         if (arguments.contains("--help") || arguments.contains("-h")) {
-            System.out.println(CommandLine.USAGE);
-            return;
-        }
-        CommandLine line;
-        try {
-            line = CommandLine.parse(args);
-        } catch (Arguments.UsageException e) {
-            boolean json = arguments.contains("--json");
-            new CommandError("USAGE", String.valueOf(e.getMessage())).print(json);
-            if (!json) {
-                System.err.println(CommandLine.USAGE);
-            }
-            System.exit(USAGE);
+            System.out.println(syntax.help());
             return;
         }
         int code;
         try {
-            code = run(line);
+            Arguments parsed = Arguments.parse(args);
+            code = run(parsed);
+            if (parsed.command() == ServerCommand.START) {
+                // A started node exits when Quarkus does.
+                return;
+            }
+        } catch (ParameterException e) {
+            new CommandError("USAGE", String.valueOf(e.getMessage())).print(json);
+            if (!json) {
+                System.err.println(syntax.help());
+            }
+            code = USAGE;
+        } catch (UsageException e) {
+            new CommandError("USAGE", e.getMessage() + "; see '" + syntax.helpCommand() + "'")
+                    .print(json);
+            code = USAGE;
         } catch (BindException | RuntimeException e) {
-            code = exitCode(e, line.json());
+            code = exitCode(e, json);
         }
-        // A started node exits when Quarkus does.
-        if (line.command() != CommandLine.Command.START || code != 0) {
-            System.exit(code);
-        }
+        System.exit(code);
     }
 
-    private static int run(CommandLine line) throws BindException {
-        NodeConfiguration configuration = ConfigLoader.load(line.properties(), line.configFile());
-        if (line.command().isForIdentity() && transportIsDefault(configuration)) {
-            // The default transport has no identity. A user who asks for one is about to set up a
-            // cluster.
-            System.setProperty(ProviderKind.TRANSPORT.typeKey(), CLUSTER_TRANSPORT);
-            configuration = ConfigLoader.load(line.properties(), line.configFile());
-        }
+    private static int run(Arguments line) throws BindException {
         return switch (line.command()) {
-            case START -> start(line, configuration);
-            case CONFIG_SHOW -> showConfig(line, configuration);
-            case PROVIDERS -> {
-                ProvidersCommand.run(configuration, line.json());
-                yield 0;
-            }
-            case STORAGE_VERIFY -> verify(line, configuration);
-            case STORAGE_REPAIR -> RepairCommand.run(line, configuration);
-            case IDENTITY_SHOW -> {
-                IdentityCommand.show(configuration, line.json());
-                yield 0;
-            }
-            case IDENTITY_CREATE -> {
-                IdentityCommand.create(configuration, line.json());
-                yield 0;
-            }
+            case START -> start(line, configuration(line));
+            case CONFIG_SHOW -> showConfig(line, configuration(line));
+            case PROVIDERS -> ProvidersCommand.run(configuration(line), line.json());
+            case STORAGE_VERIFY -> verify(line, configuration(line));
+            case STORAGE_REPAIR ->
+                    RepairCommand.run(NodeArguments.of(line), configuration(line), line.json());
+            case IDENTITY_SHOW -> IdentityCommand.show(withIdentity(line), line.json());
+            case IDENTITY_CREATE -> IdentityCommand.create(withIdentity(line), line.json());
+            case CLUSTER_INIT, CLUSTER_ADD, CLUSTER_RENEW -> ClusterCommand.run(line);
+            case USER_ADD -> UserCommand.run(line);
+            case DEV, DEV_RESTART -> DevCommand.run(line);
         };
+    }
+
+    private static NodeConfiguration configuration(Arguments line) {
+        return ConfigLoader.load(NodeArguments.of(line).properties(), line.value("--config"));
+    }
+
+    /// The default transport has no identity. A user who asks for one is about to set up a cluster.
+    private static NodeConfiguration withIdentity(Arguments line) {
+        NodeConfiguration configuration = configuration(line);
+        if (!transportIsDefault(configuration)) {
+            return configuration;
+        }
+        System.setProperty(ProviderKind.TRANSPORT.typeKey(), CLUSTER_TRANSPORT);
+        return configuration(line);
     }
 
     private static boolean transportIsDefault(NodeConfiguration configuration) {
@@ -110,8 +112,7 @@ public final class Main {
                                 && each.source().equals("default"));
     }
 
-    private static int start(CommandLine line, NodeConfiguration configuration)
-            throws BindException {
+    private static int start(Arguments line, NodeConfiguration configuration) throws BindException {
         RidgelineConfig values = configuration.values();
         int port = choosePort(values.host(), values.port(), "--port");
         if (values.managementPort() == port) {
@@ -179,7 +180,7 @@ public final class Main {
         return FAILED;
     }
 
-    private static int showConfig(CommandLine line, NodeConfiguration configuration) {
+    private static int showConfig(Arguments line, NodeConfiguration configuration) {
         if (!line.json()) {
             configuration.warnings().forEach(each -> System.err.println("ridgeline: " + each));
         }
@@ -190,7 +191,7 @@ public final class Main {
         for (ConfigSetting each : all) {
             System.out.println(
                     line.json()
-                            ? new JsonObject()
+                            ? new JsonFields()
                                     .put("key", each.key())
                                     .put("value", each.value())
                                     .put("source", each.source())
@@ -201,12 +202,12 @@ public final class Main {
         return 0;
     }
 
-    private static int verify(CommandLine line, NodeConfiguration configuration) {
+    private static int verify(Arguments line, NodeConfiguration configuration) {
         VerificationReport report = StorageVerification.run(configuration);
         boolean ok = report.problems().isEmpty();
         if (line.json()) {
             System.out.println(
-                    new JsonObject()
+                    new JsonFields()
                             .put("ok", ok)
                             .put("buckets", report.buckets())
                             .put("partitions", report.partitions())

@@ -2,6 +2,7 @@ package io.ridgeline.server;
 
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
+import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.runtime.node.Node;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +46,7 @@ public final class NodeApplication implements QuarkusApplication {
         String host = listened.indexOf(':') < 0 ? listened : "[" + listened + "]";
         if (json) {
             System.out.println(
-                    new JsonObject()
+                    new JsonFields()
                             .put("ready", true)
                             .put("node", name)
                             .put("port", port)

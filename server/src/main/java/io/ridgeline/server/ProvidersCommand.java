@@ -1,5 +1,6 @@
 package io.ridgeline.server;
 
+import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.provider.InstalledProvider;
 import java.util.List;
@@ -10,19 +11,19 @@ final class ProvidersCommand {
 
     /// Prints the plugins that a node with this configuration could use, and marks those that it
     /// does use.
-    static void run(NodeConfiguration configuration, boolean json) {
+    static int run(NodeConfiguration configuration, boolean json) {
         List<InstalledProvider> providers = configuration.installedProviders();
         if (json) {
             for (InstalledProvider each : providers) {
                 System.out.println(
-                        new JsonObject()
+                        new JsonFields()
                                 .put("kind", each.kind().key())
                                 .put("id", each.id())
                                 .put("version", each.version())
                                 .put("origin", each.origin())
                                 .put("active", configuration.isSelected(each)));
             }
-            return;
+            return 0;
         }
         int ids = providers.stream().mapToInt(each -> each.id().length()).max().orElse(1);
         int versions = providers.stream().mapToInt(each -> version(each).length()).max().orElse(1);
@@ -37,6 +38,7 @@ final class ProvidersCommand {
                     version(each),
                     each.origin());
         }
+        return 0;
     }
 
     private static String version(InstalledProvider provider) {

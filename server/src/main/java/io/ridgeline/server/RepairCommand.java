@@ -1,5 +1,6 @@
 package io.ridgeline.server;
 
+import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.repair.StorageRepair;
 import io.ridgeline.runtime.repair.StorageRepair.Finding;
@@ -9,16 +10,16 @@ import io.ridgeline.runtime.repair.StorageRepair.Report;
 final class RepairCommand {
     private RepairCommand() {}
 
-    static int run(CommandLine line, NodeConfiguration configuration) {
+    static int run(NodeArguments line, NodeConfiguration configuration, boolean json) {
         Report report =
                 StorageRepair.run(
                         configuration,
                         line.dryRun(),
                         partition -> line.allPartitions() || line.partitions().contains(partition));
         for (Finding finding : report.findings()) {
-            System.out.println(line.json() ? json(finding) : text(finding, line.dryRun()));
+            System.out.println(json ? json(finding) : text(finding, line.dryRun()));
         }
-        if (!line.json()) {
+        if (!json) {
             System.out.printf(
                     "%d partitions checked, %d with problems%s%n",
                     report.partitions(),
@@ -29,7 +30,7 @@ final class RepairCommand {
     }
 
     private static String json(Finding finding) {
-        return new JsonObject()
+        return new JsonFields()
                 .put("partition", finding.partition().value())
                 .put("action", finding.action().name())
                 .put("eventsGivenUp", finding.eventsGivenUp())

@@ -3,12 +3,13 @@ package io.ridgeline.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.server.command.Arguments;
 import io.ridgeline.spi.PartitionId;
 import org.junit.jupiter.api.Test;
 
 class RepairOptionsTest {
-    private static CommandLine repair(String partitions) {
-        return CommandLine.parse("storage", "repair", "--partitions", partitions);
+    private static NodeArguments repair(String partitions) {
+        return NodeArguments.of(Arguments.parse("storage", "repair", "--partitions", partitions));
     }
 
     @Test
@@ -24,7 +25,7 @@ class RepairOptionsTest {
     void allPartitionsCanBeNamedAtOnce() {
         assertThat(repair("all").allPartitions()).isTrue();
         assertThat(repair("7").allPartitions()).isFalse();
-        assertThatThrownBy(() -> CommandLine.parse("start", "--partitions", "all"))
+        assertThatThrownBy(() -> NodeArguments.of(Arguments.parse("start", "--partitions", "all")))
                 .hasMessageContaining("only for `ridgeline storage repair`");
     }
 }

@@ -1,8 +1,9 @@
 package io.ridgeline.server.dev;
 
 import io.quarkus.runtime.ImageMode;
-import io.ridgeline.server.Arguments;
-import io.ridgeline.server.CommandError;
+import io.ridgeline.admin.syntax.ServerCommand;
+import io.ridgeline.server.command.Arguments;
+import io.ridgeline.server.command.CommandError;
 import io.ridgeline.spi.config.ConfigurationException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ public final class DevCommand {
 
     private static final int OK = 0;
     private static final int FAILED = 1;
-    private static final int USAGE = 2;
+
     private static final long READY_SECONDS = 120;
     private static final String FAILURE = "failed: ";
 
@@ -39,30 +40,13 @@ public final class DevCommand {
         this.folder = arguments.data().toAbsolutePath().normalize();
     }
 
-    /// Runs the command.
-    ///
-    /// @param arguments the arguments after `dev`
-    /// @return the exit code
-    public static int run(List<String> arguments) {
-        if (arguments.contains("--help") || arguments.contains("-h")) {
-            System.out.println(DevArguments.USAGE);
-            return OK;
-        }
-        boolean json = arguments.contains("--json");
-        DevArguments parsed;
+    /// {@return the exit code of `dev` or `dev restart`}
+    public static int run(Arguments arguments) {
+        boolean json = arguments.json();
         try {
-            parsed = DevArguments.parse(arguments);
-        } catch (Arguments.UsageException e) {
-            new CommandError("USAGE", String.valueOf(e.getMessage())).print(json);
-            if (!json) {
-                System.err.println(DevArguments.USAGE);
-            }
-            return USAGE;
-        }
-        try {
-            DevCommand command = new DevCommand(parsed);
-            return parsed.restart().isPresent()
-                    ? command.restart(parsed.restart().get())
+            DevCommand command = new DevCommand(DevArguments.of(arguments));
+            return arguments.command() == ServerCommand.DEV_RESTART
+                    ? command.restart(arguments.parameter())
                     : command.run();
         } catch (ConfigurationException e) {
             new CommandError("INVALID_CONFIGURATION", String.valueOf(e.getMessage())).print(json);

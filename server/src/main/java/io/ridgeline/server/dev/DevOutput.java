@@ -1,6 +1,6 @@
 package io.ridgeline.server.dev;
 
-import io.ridgeline.server.JsonObject;
+import io.ridgeline.admin.json.JsonFields;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ final class DevOutput {
     synchronized void started(DevNode node, long pid) {
         if (json) {
             System.out.println(
-                    new JsonObject()
+                    new JsonFields()
                             .put("node", node.name())
                             .put("pid", pid)
                             .put("port", node.port())
@@ -37,7 +37,7 @@ final class DevOutput {
     synchronized void ready(List<Supervisor.NodeProcess> nodes) {
         Optional<Path> authority = DevCertificate.authority(folder);
         if (json) {
-            JsonObject ready = new JsonObject().put("ready", true);
+            JsonFields ready = new JsonFields().put("ready", true);
             authority.ifPresent(file -> ready.put("ca", file.toString()));
             System.out.println(ready);
             return;
@@ -77,7 +77,7 @@ final class DevOutput {
     synchronized void died(DevNode node, long pid, int exit) {
         if (json) {
             System.out.println(
-                    new JsonObject()
+                    new JsonFields()
                             .put("node", node.name())
                             .put("pid", pid)
                             .put("died", true)

@@ -1,9 +1,9 @@
 package io.ridgeline.server.setup;
 
-import io.ridgeline.server.Arguments;
-import io.ridgeline.server.Arguments.UsageException;
-import io.ridgeline.server.CommandError;
-import io.ridgeline.server.JsonObject;
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.server.command.Arguments;
+import io.ridgeline.server.command.CommandError;
+import io.ridgeline.server.command.UsageException;
 import io.ridgeline.server.setup.ClusterFolder.AuthorityFiles;
 import io.ridgeline.server.setup.ClusterFolder.Written;
 import io.ridgeline.server.setup.Host.Port;
@@ -14,90 +14,41 @@ import java.security.GeneralSecurityException;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The commands `cluster init`, `cluster add` and `cluster renew`.
 public final class ClusterCommand {
-    private static final String USAGE =
-            """
-            usage: ridgeline cluster init FOLDER  [options]   write a ready folder for each host
-                   ridgeline cluster add FOLDER   [options]   write one for a further node
-                   ridgeline cluster renew FOLDER [options]   issue new certificates for all nodes
-              --nodes N=HOST,…  init, add: the nodes, as in n1=db1.example.org,n2=db2.example.org.
-                                HOST:PORT uses four ports from PORT on; HOST/ZONE names a zone
-              --ca-cert FILE    init: your own authority instead of a new one, in PEM, with its issuers
-              --ca-key FILE     its private key, in PEM, which is not copied
-              -Dkey=value       init: set a key on all nodes
-              --json            print JSON\
-            """;
-
     private static final String NODES = "--nodes";
     private static final String CA_CERT = "--ca-cert";
     private static final String CA_KEY = "--ca-key";
 
-    private final SortedMap<String, String> options = new TreeMap<>();
-    private final SortedMap<String, String> shared = new TreeMap<>();
-    private final boolean json;
+    private final Arguments arguments;
 
-    private ClusterCommand(boolean json) {
-        this.json = json;
+    private ClusterCommand(Arguments arguments) {
+        this.arguments = arguments;
     }
 
-    /// Runs a command.
-    ///
-    /// @param arguments the arguments after `cluster`
-    /// @return the exit code
-    public static int run(List<String> arguments) {
-        boolean json = arguments.contains("--json");
-        if (arguments.contains("--help") || arguments.contains("-h")) {
-            System.out.println(USAGE);
-            return 0;
-        }
+    /// {@return the exit code of a command}
+    public static int run(Arguments arguments) {
         try {
-            new ClusterCommand(json).execute(arguments);
+            new ClusterCommand(arguments).execute();
             return 0;
-        } catch (UsageException e) {
-            new CommandError("USAGE", e.getMessage() + "; see 'ridgeline cluster --help'")
-                    .print(json);
-            return 2;
         } catch (GeneralSecurityException e) {
             new CommandError("INVALID_CONFIGURATION", "cannot use the authority: " + e.getMessage())
-                    .print(json);
+                    .print(arguments.json());
+            return 1;
         } catch (IOException e) {
-            CommandError.of(new UncheckedIOException("cannot use a file", e))
-                    .orElseThrow()
-                    .print(json);
-        } catch (RuntimeException e) {
-            CommandError.of(e).orElseThrow(() -> e).print(json);
+            throw new UncheckedIOException("cannot use a file", e);
         }
-        return 1;
     }
 
-    private void execute(List<String> arguments) throws IOException, GeneralSecurityException {
-        List<String> words =
-                Arguments.parse(
-                                arguments,
-                                Set.of(NODES, CA_CERT, CA_KEY),
-                                (name, value) ->
-                                        options.merge(
-                                                name,
-                                                value,
-                                                (a, b) -> name.equals(NODES) ? a + "," + b : b),
-                                (key, value) -> shared.put(key, value))
-                        .words();
-        if (words.size() != 2) {
-            throw new UsageException("expected: ridgeline cluster init|add|renew FOLDER");
-        }
-        Path path = Path.of(words.get(1));
+    private void execute() throws IOException, GeneralSecurityException {
+        Path path = Path.of(arguments.parameter());
         ClusterFolder folder = new ClusterFolder(path);
         AuthorityFiles own = new AuthorityFiles(path(CA_CERT), path(CA_KEY));
-        switch (words.getFirst()) {
-            case "init" -> {
-                List<Written> written = folder.init(hosts(), shared, own);
+        switch (arguments.command()) {
+            case CLUSTER_INIT -> {
+                List<Written> written = folder.init(hosts(), arguments.properties(), own);
                 print(
                         path,
                         written,
@@ -116,8 +67,8 @@ public final class ClusterCommand {
                                         written.getFirst().host().endpoint(Port.MANAGEMENT),
                                         path));
             }
-            case "add" -> {
-                requireOnly(Set.of(NODES, CA_KEY));
+            case CLUSTER_ADD -> {
+                refuse(CA_CERT, "-D");
                 List<Host> hosts = hosts();
                 if (hosts.size() > 1) {
                     throw new UsageException("add one node at a time");
@@ -132,8 +83,8 @@ public final class ClusterCommand {
                         """
                                 .formatted(host.node()));
             }
-            case "renew" -> {
-                requireOnly(Set.of(CA_KEY));
+            case CLUSTER_RENEW -> {
+                refuse(NODES, CA_CERT, "-D");
                 print(
                         path,
                         folder.renew(own),
@@ -142,31 +93,27 @@ public final class ClusterCommand {
                                 + " of each folder to its host. The nodes use it within a minute, without a restart.");
             }
             default ->
-                    throw new UsageException(
-                            "'"
-                                    + words.getFirst()
-                                    + "' is not a command; expected init, add or renew");
+                    throw new IllegalArgumentException(
+                            "not a command for clusters: " + arguments.command());
         }
     }
 
     private List<Host> hosts() {
-        return Host.parseAll(
-                Optional.ofNullable(options.get(NODES))
-                        .orElseThrow(() -> new UsageException(NODES + " is missing")));
+        if (!arguments.has(NODES)) {
+            throw new UsageException(NODES + " is missing");
+        }
+        return Host.parseAll(String.join(",", arguments.values(NODES)));
     }
 
     private @Nullable Path path(String option) {
-        return Optional.ofNullable(options.get(option)).map(Path::of).orElse(null);
+        return arguments.value(option).map(Path::of).orElse(null);
     }
 
-    private void requireOnly(Set<String> allowed) {
-        for (String option : options.keySet()) {
-            if (!allowed.contains(option)) {
+    private void refuse(String... options) {
+        for (String option : options) {
+            if (arguments.has(option)) {
                 throw new UsageException(option + " does not apply to this command");
             }
-        }
-        if (!shared.isEmpty()) {
-            throw new UsageException("-D applies only to 'cluster init'");
         }
     }
 
@@ -180,8 +127,8 @@ public final class ClusterCommand {
         for (Written each : nodes) {
             Host host = each.host();
             System.out.println(
-                    json
-                            ? new JsonObject()
+                    arguments.json()
+                            ? new JsonFields()
                                     .put("node", host.node())
                                     .put("folder", folder.resolve(host.node()).toString())
                                     .put("address", host.endpoint(Port.CLIENTS))
@@ -193,7 +140,7 @@ public final class ClusterCommand {
                                             host.address(),
                                             LocalDate.ofInstant(each.expiry(), ZoneOffset.UTC)));
         }
-        if (!json) {
+        if (!arguments.json()) {
             System.out.println();
             System.out.println(nextSteps);
         }

@@ -1,7 +1,7 @@
 package io.ridgeline.server.setup;
 
 import io.netty.util.NetUtil;
-import io.ridgeline.server.Arguments.UsageException;
+import io.ridgeline.server.command.UsageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.ridgeline.server.setup;
 
 import io.ridgeline.runtime.config.NodeConfiguration;
-import io.ridgeline.server.Arguments.UsageException;
+import io.ridgeline.server.command.UsageException;
 import io.ridgeline.server.setup.Host.Port;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;

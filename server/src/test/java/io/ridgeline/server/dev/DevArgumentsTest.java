@@ -3,32 +3,35 @@ package io.ridgeline.server.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.server.command.Arguments;
+import io.ridgeline.server.command.UsageException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.ParameterException;
 
 @NullMarked
 class DevArgumentsTest {
+    private static DevArguments parse(String arguments) {
+        return DevArguments.of(Arguments.parse(("dev " + arguments).split(" ")));
+    }
+
     @Test
     void nodesAndPortsAreOptional() {
-        DevArguments line = DevArguments.parse(List.of());
+        DevArguments line = parse("");
 
         assertThat(line.data()).isEqualTo(Path.of("cluster"));
         assertThat(line.nodes()).isEmpty();
         assertThat(line.basePort()).isEmpty();
-        assertThat(line.restart()).isEmpty();
     }
 
     @Test
     void optionsAreAcceptedWithAndWithoutEqualsSign() {
-        DevArguments line =
-                DevArguments.parse(
-                        List.of("--nodes=5", "--base-port", "7000", "--json", "-Dridgeline.x=y"));
+        DevArguments line = parse("--nodes=5 --base-port 7000 --json -Dridgeline.x=y");
 
         assertThat(line.nodes()).isEqualTo(OptionalInt.of(5));
         assertThat(line.basePort()).isEqualTo(OptionalInt.of(7000));
@@ -38,9 +41,9 @@ class DevArgumentsTest {
 
     @Test
     void restartTakesTheNameOfANode() {
-        assertThat(DevArguments.parse(List.of("restart", "n2", "--data", "d")).restart())
-                .contains("n2");
-        assertThat(DevArguments.parse(List.of("restart")).restart()).contains("");
+        assertThat(Arguments.parse("dev", "restart", "n2", "--data", "d").parameter())
+                .isEqualTo("n2");
+        assertThat(Arguments.parse("dev", "restart").parameter()).isEmpty();
     }
 
     @ParameterizedTest
@@ -57,7 +60,7 @@ class DevArgumentsTest {
                 "--nodes three"
             })
     void invalidArgumentsAreRefused(String arguments) {
-        assertThatThrownBy(() -> DevArguments.parse(List.of(arguments.split(" "))))
-                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> parse(arguments))
+                .isInstanceOfAny(UsageException.class, ParameterException.class);
     }
 }

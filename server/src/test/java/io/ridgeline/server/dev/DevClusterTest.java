@@ -3,6 +3,7 @@ package io.ridgeline.server.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.server.command.Arguments;
 import io.ridgeline.spi.config.ConfigurationException;
 import java.io.IOException;
 import java.io.Reader;
@@ -77,10 +78,10 @@ class DevClusterTest {
     }
 
     private List<DevNode> prepare(String... arguments) throws IOException {
-        List<String> all =
-                Stream.concat(Stream.of(arguments), Stream.of("--data", folder.toString()))
-                        .toList();
-        return new DevCluster(DevArguments.parse(all), folder).prepare();
+        String[] all =
+                Stream.concat(Stream.of("dev", "--data", folder.toString()), Stream.of(arguments))
+                        .toArray(String[]::new);
+        return new DevCluster(DevArguments.of(Arguments.parse(all)), folder).prepare();
     }
 
     private static String members(DevNode node) {

@@ -1,11 +1,13 @@
-package io.ridgeline.server;
+package io.ridgeline.server.command;
 
+import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.runtime.provider.ProviderException;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.storage.StorageException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.nio.file.InvalidPathException;
+import java.util.Map;
 import java.util.Optional;
 
 /// An error of a command that its user can do something about.
@@ -51,11 +53,6 @@ public record CommandError(String code, String message) {
     /// Prints the error to standard error.
     public void print(boolean json) {
         System.err.println(
-                json
-                        ? new JsonObject()
-                                .put("error", code)
-                                .put("message", message)
-                                .put("details", new JsonObject())
-                        : "ridgeline: " + message);
+                json ? JsonFields.error(code, message, Map.of()) : "ridgeline: " + message);
     }
 }

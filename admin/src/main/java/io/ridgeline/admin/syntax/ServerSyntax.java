@@ -1,0 +1,255 @@
+package io.ridgeline.admin.syntax;
+
+import java.io.File;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.ISetter;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/// Commands of the server program that share their options and their page of help.
+///
+/// The model is built without annotations, which would need reflection in the native executable,
+/// and would slow down every start of a node.
+public final class ServerSyntax {
+    /// @param label names the value; empty for a flag
+    private record Option(String name, String label, String purpose) {}
+
+    private static final Option JSON =
+            new Option("--json", "", "print results and errors as JSON, one object per line");
+
+    private static final ServerSyntax NODE =
+            new ServerSyntax(
+                    "",
+                    "",
+                    new Option("--data", "DIR", "data folder (./data)"),
+                    new Option("--host", "A", "address to listen on (127.0.0.1)"),
+                    new Option("--port", "N", "gRPC, for clients (8080; 0: any free port)"),
+                    new Option(
+                            "--management-port",
+                            "N",
+                            "console, health and metrics (9000; 0: any free port)"),
+                    new Option("--node", "NAME", "name of the node (n1)"),
+                    new Option(
+                            "--config", "FILE", "configuration file (conf/ridgeline.properties)"),
+                    new Option("-D", "key=value", "set any key; `config show` lists them"),
+                    new Option("--dry-run", "", "storage repair: change nothing, only report"),
+                    new Option(
+                            "--partitions",
+                            "N,N,…|all",
+                            "storage repair: restore their votes; first read \"Damaged data\"\nin docs/operating/repair.md"),
+                    JSON);
+
+    private static final ServerSyntax CLUSTER =
+            new ServerSyntax(
+                    "cluster",
+                    "",
+                    new Option(
+                            "--nodes",
+                            "N=HOST,…",
+                            "init, add: the nodes, as in n1=db1.example.org,n2=db2.example.org.\nHOST:PORT uses four ports from PORT on; HOST/ZONE names a zone"),
+                    new Option(
+                            "--ca-cert",
+                            "FILE",
+                            "init: your own authority instead of a new one, in PEM, with its issuers"),
+                    new Option("--ca-key", "FILE", "its private key, in PEM, which is not copied"),
+                    new Option("-D", "key=value", "init: set a key on all nodes"),
+                    JSON);
+
+    private static final ServerSyntax USER =
+            new ServerSyntax(
+                    "user",
+                    """
+
+
+                    With --server, the user is added to all nodes of a running cluster instead. Manage those
+                    with 'ridgeline user list', 'user rotate' and 'user remove', which have their own --help.\
+                    """,
+                    new Option(
+                            "--role",
+                            "R,…",
+                            "reader, writer (also reads), trimmer (also writes, and deletes\nevents), operator or admin; without a role, the user sees only the\nstatus and the metrics of nodes"),
+                    new Option(
+                            "--streams",
+                            "P,…",
+                            "limits the user to streams that begin with one of these prefixes"),
+                    new Option(
+                            "--config",
+                            "FILE",
+                            "configuration file (conf/ridgeline.properties), which can name the\nfile with the users (ridgeline.auth.users)"),
+                    new Option("-D", "key=value", "set any key"),
+                    JSON);
+
+    private static final ServerSyntax DEV =
+            new ServerSyntax(
+                    "dev",
+                    "",
+                    new Option("--nodes", "N", "number of nodes, 1 to 7 (3)"),
+                    new Option(
+                            "--data",
+                            "DIR",
+                            "folder of the cluster (./cluster); an existing one is resumed"),
+                    new Option(
+                            "--base-port",
+                            "N",
+                            "first port (8080; 0: any free ports). Node i uses\nN + 10 i (clients), + 1 (health and metrics), + 2 (other nodes)"),
+                    new Option(
+                            "--tls",
+                            "",
+                            "encrypt the connections of clients, also at later starts;\nclients need the file tls/ca.pem in the folder"),
+                    new Option(
+                            "-D", "key=value", "set any key for all nodes, also for later starts"),
+                    JSON);
+
+    private static final int OPTION_WIDTH = 26;
+
+    /// The first word of the commands; empty for those of a node, which have several.
+    private final String word;
+
+    private final String footer;
+    private final List<Option> options;
+
+    private ServerSyntax(String word, String footer, Option... options) {
+        this.word = word;
+        this.footer = footer;
+        this.options = List.of(options);
+    }
+
+    /// {@return the syntax of the arguments that begin with a word}
+    public static ServerSyntax of(String first) {
+        return switch (first) {
+            case "cluster" -> CLUSTER;
+            case "user" -> USER;
+            case "dev" -> DEV;
+            default -> NODE;
+        };
+    }
+
+    /// {@return a model with only the commands that arguments with this beginning can name}
+    ///
+    /// @param given receives each option with its value, in order, and the parameter with an empty
+    ///   name
+    public static CommandSpec model(String first, BiConsumer<String, String> given) {
+        CommandSpec root = CommandSpec.create().name("ridgeline");
+        for (ServerCommand command : ServerCommand.values()) {
+            if (command.firstWord().equals(first)) {
+                add(command, root, given);
+            }
+        }
+        if (root.subcommands().isEmpty()) {
+            // Options may precede the commands of a node.
+            NODE.addOptions(root, given);
+            NODE.commands().forEach(command -> add(command, root, given));
+        }
+        return root;
+    }
+
+    /// Adds all commands to a model that is not used for parsing, and may have some of them.
+    public static void addAll(CommandSpec root) {
+        for (ServerCommand command : ServerCommand.values()) {
+            add(command, root, (_, _) -> {});
+        }
+    }
+
+    private static void add(
+            ServerCommand command, CommandSpec root, BiConsumer<String, String> given) {
+        CommandSpec model = root;
+        for (String word : command.words.split(" ", -1)) {
+            if (!model.subcommands().containsKey(word)) {
+                model.addSubcommand(word, CommandSpec.create());
+            }
+            model = Objects.requireNonNull(model.subcommands().get(word)).getCommandSpec();
+            of(command.firstWord()).addOptions(model, given);
+        }
+        if (!command.parameter.isEmpty() && model.positionalParameters().isEmpty()) {
+            boolean required = !command.parameter.startsWith("[");
+            // A name may begin with a hyphen.
+            model.parser().unmatchedOptionsArePositionalParams(true);
+            model.addPositional(
+                    PositionalParamSpec.builder()
+                            .index("0")
+                            .arity(required ? "1" : "0..1")
+                            .required(required)
+                            .paramLabel(command.parameter)
+                            .type(String.class)
+                            .setter(new Receiver("", given))
+                            .build());
+        }
+    }
+
+    private void addOptions(CommandSpec model, BiConsumer<String, String> given) {
+        for (Option option : options) {
+            if (model.findOption(option.name) == null) {
+                OptionSpec.Builder spec =
+                        OptionSpec.builder(option.name).setter(new Receiver(option.name, given));
+                if (option.label.isEmpty()) {
+                    spec.arity("0").type(boolean.class);
+                } else {
+                    // The type only tells the completion to offer files.
+                    boolean isPath = option.label.equals("FILE") || option.label.equals("DIR");
+                    spec.arity("1")
+                            .paramLabel(option.label)
+                            .type(isPath ? File.class : String.class)
+                            .converters(text -> text);
+                }
+                model.addOption(spec.build());
+            }
+        }
+    }
+
+    private record Receiver(String name, BiConsumer<String, String> given) implements ISetter {
+        @Override
+        public <T> @Nullable T set(@Nullable T value) {
+            // picocli clears each option before it parses.
+            if (value != null) {
+                given.accept(name, value.toString());
+            }
+            return null;
+        }
+    }
+
+    private List<ServerCommand> commands() {
+        return Stream.of(ServerCommand.values())
+                .filter(command -> of(command.firstWord()) == this)
+                .toList();
+    }
+
+    /// {@return the command that prints [#help]}
+    public String helpCommand() {
+        return "ridgeline " + (word.isEmpty() ? "start" : word) + " --help";
+    }
+
+    /// {@return the page of help} The compatibility guards read commands and defaults from it.
+    public String help() {
+        List<String> lines = new ArrayList<>();
+        commands().forEach(command -> lines.add(synopsis(command)));
+        if (this == NODE) {
+            Stream.of(CLUSTER, USER, DEV)
+                    .forEach(other ->
+                            lines.add(
+                                    synopsis(other.commands().getFirst())
+                                            + "; see "
+                                            + other.word
+                                            + " --help"));
+        }
+        StringBuilder page = new StringBuilder("usage: " + String.join("\n       ", lines) + "\n");
+        for (Option option : options) {
+            String form = "  " + option.name + (option.name.equals("-D") ? "" : " ") + option.label;
+            page.append('\n')
+                    .append(form)
+                    .repeat(' ', OPTION_WIDTH - form.length())
+                    .append(option.purpose.replace("\n", "\n" + " ".repeat(OPTION_WIDTH)));
+        }
+        return page + footer;
+    }
+
+    private static String synopsis(ServerCommand command) {
+        return "ridgeline %-20s [options]  %s"
+                .formatted(command.words + " " + command.parameter, command.purpose);
+    }
+}

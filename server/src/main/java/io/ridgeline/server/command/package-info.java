@@ -1,0 +1,5 @@
+/// The arguments and the errors that all commands of the server share.
+@NullMarked
+package io.ridgeline.server.command;
+
+import org.jspecify.annotations.NullMarked;
