@@ -4,12 +4,13 @@ import io.ridgeline.client.ClusterHealth;
 import io.ridgeline.client.Operations;
 import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.RidgelineClient;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster as the operations of one command or request see it. Its state is fetched once, since
 /// that takes seconds while a node is down. Not thread-safe.
 public final class OperationContext {
-    private final Operations operations;
+    private final RidgelineClient client;
     private final boolean dryRun;
     private @Nullable ClusterHealth health;
     private @Nullable QuorumRecovery recovery;
@@ -18,12 +19,17 @@ public final class OperationContext {
     ///
     /// @param dryRun whether the operations change nothing
     public OperationContext(RidgelineClient client, boolean dryRun) {
-        this.operations = client.operations();
+        this.client = client;
         this.dryRun = dryRun;
     }
 
+    /// {@return the partitions with events, without the system partition}
+    public List<Integer> partitions() {
+        return List.copyOf(client.partitions());
+    }
+
     Operations operations() {
-        return operations;
+        return client.operations();
     }
 
     boolean dryRun() {
@@ -32,14 +38,14 @@ public final class OperationContext {
 
     ClusterHealth health() {
         if (health == null) {
-            health = operations.health();
+            health = operations().health();
         }
         return health;
     }
 
     QuorumRecovery recovery() {
         if (recovery == null) {
-            recovery = operations.recovery();
+            recovery = operations().recovery();
         }
         return recovery;
     }

@@ -39,6 +39,13 @@ public final class ClusterHealth {
     /// @param entries the number of entries in the coordinator's log
     public record Replica(String degraded, long missingEntries, long entries) {}
 
+    /// The quorums of a partition.
+    ///
+    /// @param replicas the number of its replicas
+    /// @param write the number that must have a write on disk before it is acknowledged
+    /// @param takeover the number that a node needs to become the coordinator
+    public record Quorums(int replicas, int write, int takeover) {}
+
     ClusterHealth(Collection<GetStatusResponse> statuses, Collection<Integer> partitions) {
         partitions.forEach(partition -> reports.put(partition, new TreeMap<>()));
         for (GetStatusResponse status : statuses) {
@@ -89,6 +96,18 @@ public final class ClusterHealth {
                                                 each.getDegraded(),
                                                 each.getMissingEntries(),
                                                 report.getLog().getEnd().getIndex())));
+    }
+
+    /// {@return the quorums of a partition; empty if no coordinator has answered}
+    ///
+    /// @param partition its number
+    public Optional<Quorums> quorums(int partition) {
+        return coordinator(partition)
+                .map(report ->
+                        new Quorums(
+                                report.getReplicasCount(),
+                                report.getWriteQuorum(),
+                                report.getTakeoverQuorum()));
     }
 
     /// {@return all findings, sorted by partition; empty if all is well}

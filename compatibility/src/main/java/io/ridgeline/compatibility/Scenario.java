@@ -257,6 +257,7 @@ final class Scenario {
         transcript.set("follower", firstExcept(members, List.of(coordinator)));
         transcript.set("outsider", firstExcept(List.of("n1", "n2", "n3", "n4"), members));
         step("partition verify 0").awaiting().run();
+        step("partition quorum 0 --write 2 --takeover 2 --yes").awaiting().run();
         step("partition transfer 0 --to {follower}").awaiting().run();
         step("partition sync 0 --node {coordinator}").awaiting().run();
         step("partition drain 0 --node {coordinator}").awaiting().run();

@@ -5,6 +5,7 @@ import io.ridgeline.admin.OperationContext;
 import io.ridgeline.admin.OperationException;
 import io.ridgeline.admin.OperationResult;
 import io.ridgeline.admin.PartitionNumbers;
+import io.ridgeline.admin.QuorumChange;
 import io.ridgeline.admin.Recovery;
 import io.ridgeline.admin.Rejoin;
 import io.ridgeline.admin.ReplicaChange;
@@ -53,6 +54,7 @@ final class OperationRequest {
             case "return" -> changeReplicas(ReplicaAction.RETURN);
             case "rebuild" -> changeReplicas(ReplicaAction.REBUILD);
             case "verify" -> forEachPartition(each -> Verification.run(context, each));
+            case "quorum" -> forEachPartition(this::changeQuorum);
             case "add" -> changeLayout(LayoutChange.add(nodes()));
             case "remove" -> changeLayout(LayoutChange.remove(nodes()));
             case "replace" -> changeLayout(LayoutChange.replace(node(), parameters.required("to")));
@@ -107,6 +109,12 @@ final class OperationRequest {
 
     private void changeReplicas(ReplicaAction action) {
         forEachPartition(each -> ReplicaChange.run(context, each, node(), action));
+    }
+
+    private QuorumChange changeQuorum(int partition) {
+        return QuorumChange.plan(
+                        context, partition, parameters.count("write"), parameters.count("takeover"))
+                .run(context);
     }
 
     private void changeLayout(LayoutChange change, Integer... parents) {

@@ -55,6 +55,11 @@ record Parameters(JsonObject json) {
         return Long.parseLong(text);
     }
 
+    /// {@return a small number from 0; null if it is missing}
+    @Nullable Integer count(String name) {
+        return text(name).isBlank() ? null : Math.clamp(number(name), 0, Integer.MAX_VALUE);
+    }
+
     int partition() {
         return partition(required("partition"));
     }

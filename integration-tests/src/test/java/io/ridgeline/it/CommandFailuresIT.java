@@ -65,6 +65,7 @@ class CommandFailuresIT {
                     entry("bench", "append --seconds 0.01 --warm-up 0"),
                     entry("diagnostics", "--output {}/diagnostics.zip"),
                     entry("import", "{}/events.jsonl"),
+                    entry("partition quorum", "--all --write 1"),
                     entry("partition recover", "--all"),
                     entry("partition rejoin", "--all"),
                     entry("partition transfer", "0"),

@@ -66,6 +66,7 @@ class CompletenessIT {
                     "partition list",
                     "partition merge",
                     "partition move",
+                    "partition quorum",
                     "partition rebuild",
                     "partition return",
                     "partition split",

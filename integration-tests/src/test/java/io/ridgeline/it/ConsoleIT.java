@@ -222,6 +222,7 @@ class ConsoleIT {
                         Map.entry("drain", "can be drained"),
                         Map.entry("return", "can return"),
                         Map.entry("rebuild", "would be deleted"),
+                        Map.entry("quorum", "write quorum 2 → 3"),
                         Map.entry("add", "no replica to move"),
                         Map.entry("replace", "n9"),
                         Map.entry("move", "n9"),
@@ -239,7 +240,7 @@ class ConsoleIT {
                                 "operation",
 """
 {'operation':'%s', 'partition':'1', 'partitions':'1', 'node':'n2',
- 'nodes':'n2', 'to':'n9', 'sequence':'999999', 'reason':'test'}\
+ 'nodes':'n2', 'to':'n9', 'sequence':'999999', 'reason':'test', 'write':'3'}\
 """
                                         .formatted(operation),
                                 answer));

@@ -17,6 +17,7 @@ import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.client.ClusterHealth;
 import io.ridgeline.client.ReplicaAction;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
@@ -27,6 +28,7 @@ import io.ridgeline.it.events.SubscriptionReader;
 import io.ridgeline.it.load.ClusterLoad;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Command;
+import io.ridgeline.it.process.CommandTree;
 import io.ridgeline.it.process.Findings;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
@@ -83,6 +85,47 @@ class OperationsIT {
     /// {@return the number of a node that does not coordinate a partition}
     private static int follower(int partition) {
         return cluster.coordinatorOf(partition) % 3 + 1;
+    }
+
+    @Test
+    void quorumsChangeAfterADryRunAndALowerWriteQuorumNeedsConsent() {
+        ClusterHealth.Quorums majority = new ClusterHealth.Quorums(3, 2, 2);
+        awaitQuorums(majority);
+        assertThat(quorum("7 --write 1 --dry-run --json").out())
+                .isEqualToIgnoringWhitespace(
+                        """
+                        {"partition":7, "replicas":3, "before":{"write":2, "takeover":2},
+                         "after":{"write":1, "takeover":3}, "dryRun":true}
+                        """);
+        Outcome unconfirmed = quorum("7 --write 1");
+        assertThat(unconfirmed.exit()).isEqualTo(2);
+        assertThat(unconfirmed.err()).contains("write quorum 2 → 1", "add --yes");
+        assertThat(quorum("7 --write 1 --takeover 2 --yes").exit()).isOne();
+        assertThat(quorum("7 99 --write 3").err()).contains("partition 99 does not exist");
+        assertThat(client.operations().health().quorums(7)).contains(majority);
+
+        underLoad(() -> {
+            assertThat(quorum("7 --write 1 --yes").exit()).isZero();
+            awaitQuorums(new ClusterHealth.Quorums(3, 1, 3));
+            assertThat(quorum("--all --write 2").out())
+                    .contains("partition 7: write quorum 1 → 2 and takeover quorum 3 → 2")
+                    .hasLineCount(32);
+            awaitQuorums(majority);
+        });
+    }
+
+    private static Outcome quorum(String arguments) {
+        return CommandTree.run(
+                "partition quorum %s --server %s"
+                        .formatted(arguments, cluster.addresses())
+                        .split(" ", -1));
+    }
+
+    private static void awaitQuorums(ClusterHealth.Quorums expected) {
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .untilAsserted(() ->
+                        assertThat(client.operations().health().quorums(7)).contains(expected));
     }
 
     @Test

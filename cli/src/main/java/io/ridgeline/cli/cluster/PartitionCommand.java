@@ -18,6 +18,7 @@ import picocli.CommandLine.Parameters;
             MoveCommand.class,
             SplitCommand.class,
             MergeCommand.class,
+            QuorumCommand.class,
             ReplicaCommand.Sync.class,
             ReplicaCommand.Drain.class,
             ReplicaCommand.Return.class,

@@ -1,0 +1,71 @@
+package io.ridgeline.admin;
+
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.client.ClusterHealth.Quorums;
+import org.jspecify.annotations.Nullable;
+
+/// Changes the write quorum and the takeover quorum of a partition.
+public record QuorumChange(int partition, Quorums before, Quorums after)
+        implements OperationResult {
+    /// {@return a change that the coordinator would accept, which has not run yet}
+    ///
+    /// @param write null to keep the present one
+    /// @param takeover null for the smallest one that is safe
+    public static QuorumChange plan(
+            OperationContext context,
+            int partition,
+            @Nullable Integer write,
+            @Nullable Integer takeover) {
+        Quorums before =
+                context.health()
+                        .quorums(partition)
+                        .orElseThrow(() ->
+                                OperationException.refused(
+                                        PartitionNumbers.name(partition)
+                                                + " does not exist, or has no coordinator; see 'ridgeline status'"));
+        int replicas = before.replicas();
+        int newWrite = write == null ? before.write() : write;
+        int newTakeover =
+                takeover == null ? Math.max(replicas - newWrite, replicas / 2) + 1 : takeover;
+        context.operations().changeQuorum(partition, newWrite, newTakeover, true);
+        return new QuorumChange(partition, before, new Quorums(replicas, newWrite, newTakeover));
+    }
+
+    /// Makes the change, unless this is a dry run.
+    public QuorumChange run(OperationContext context) {
+        if (!context.dryRun()) {
+            context.operations().changeQuorum(partition, after.write(), after.takeover(), false);
+        }
+        return this;
+    }
+
+    /// {@return whether acknowledged events will be on fewer disks}
+    public boolean lowersDurability() {
+        return after.write() < before.write();
+    }
+
+    @Override
+    public String describe() {
+        return "%s: write quorum %d → %d and takeover quorum %d → %d of %d replicas%s"
+                .formatted(
+                        PartitionNumbers.name(partition),
+                        before.write(),
+                        after.write(),
+                        before.takeover(),
+                        after.takeover(),
+                        after.replicas(),
+                        lowersDurability() ? "; new events are less durable" : "");
+    }
+
+    @Override
+    public JsonFields toJson() {
+        return JsonFields.partition(partition)
+                .put("replicas", after.replicas())
+                .put("before", toJson(before))
+                .put("after", toJson(after));
+    }
+
+    private static JsonFields toJson(Quorums quorums) {
+        return new JsonFields().put("write", quorums.write()).put("takeover", quorums.takeover());
+    }
+}
