@@ -2,6 +2,7 @@ package io.ridgeline.server.dev;
 
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.provider.ProviderKind;
+import io.ridgeline.server.setup.DevCertificate;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.transport.TransportIdentity;
 import io.ridgeline.spi.transport.TransportProvider;

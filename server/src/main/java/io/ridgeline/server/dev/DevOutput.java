@@ -1,6 +1,7 @@
 package io.ridgeline.server.dev;
 
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.server.setup.DevCertificate;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

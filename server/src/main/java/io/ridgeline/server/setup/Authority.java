@@ -104,6 +104,11 @@ record Authority(List<X509Certificate> chain, PrivateKey key) {
 
     /// {@return a certificate for a host, and for calls on that host itself}
     Issued issue(String node, String host, Instant now) throws GeneralSecurityException {
+        return issue(node, host, now, NODE_LIFE);
+    }
+
+    Issued issue(String node, String host, Instant now, Duration life)
+            throws GeneralSecurityException {
         X509Certificate own = chain.getFirst();
         KeyPair keys = newKeys();
         List<byte[]> extensions = new ArrayList<>();
@@ -127,7 +132,7 @@ record Authority(List<X509Certificate> chain, PrivateKey key) {
                             sequence(element(Der.CONTEXT, Der.contents(Der.contents(ownId))))));
         }
         Instant expiry =
-                Stream.of(now.plus(NODE_LIFE), own.getNotAfter().toInstant())
+                Stream.of(now.plus(life), own.getNotAfter().toInstant())
                         .sorted()
                         .findFirst()
                         .orElseThrow();
