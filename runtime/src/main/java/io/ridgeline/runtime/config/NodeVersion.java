@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 /// The version of this release.
 public final class NodeVersion {
     /// The class path resource into which the build writes the version.
-    public static final String RESOURCE = "io/ridgeline/runtime/node/version.txt";
+    public static final String RESOURCE = "io/ridgeline/runtime/config/version.txt";
 
     private static final String TEXT = read();
 
