@@ -66,8 +66,8 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- JaCoCo prepends its agent here; Surefire and Failsafe read it late. -->
     <argLine/>
-    <!-- Most tests and their nodes end before the optimizing compiler pays off. -->
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- Most tests and their nodes end before the optimizing compiler pays off, or compiling all that was hot in training. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</test.jit>
     <!-- The tags of the tests that do not run. -Pci and -Plong add those with their name. -->
     <test.excluded>ci,long</test.excluded>
     <test.excluded.unit>${test.excluded}</test.excluded.unit>
