@@ -11,10 +11,11 @@ RUN --mount=type=cache,target=/root/.m2/repository ./mvnw -B -ntp clean package 
 FROM $JRE AS distribution
 COPY --from=build /build/dist/target/ridgeline-*.tar.gz /tmp/
 # The lines from here on are the same in server/src/main/docker/Dockerfile.jvm.
+ARG CACHES=wait
 RUN mkdir /opt/ridgeline \
     && tar -xzf /tmp/ridgeline-*.tar.gz -C /opt/ridgeline --strip-components=1 \
     # Creates the caches for this JVM.
-    && RIDGELINE_CACHES=wait /opt/ridgeline/bin/ridgeline --version
+    && RIDGELINE_CACHES=$CACHES /opt/ridgeline/bin/ridgeline --version
 COPY server/src/main/docker/healthcheck /opt/ridgeline/bin/
 
 FROM $JRE

@@ -50,6 +50,9 @@ class LibraryContainerIT {
                             .withFileFromPath("dist/target", root.resolve("dist/target"))
                             .withBuildArg(
                                     "JRE", System.getProperty("it.jre", "eclipse-temurin:25-jre"))
+                            // One start does not pay for a training run; ContainerIT has the
+                            // caches.
+                            .withBuildArg("CACHES", "off")
                             .get());
         }
     }
