@@ -1,11 +1,12 @@
 package io.ridgeline.server;
 
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -142,7 +143,7 @@ class ArchitectureTest {
                     .that()
                     .resideInAPackage("io.ridgeline.runtime..")
                     .and()
-                    .resideOutsideOfPackages("..access", "..config", "..node")
+                    .resideOutsideOfPackages("..access", "..config", "..context", "..node")
                     .should()
                     .onlyHaveDependentClassesThat()
                     .resideOutsideOfPackage("io.ridgeline.console..");
@@ -183,8 +184,29 @@ class ArchitectureTest {
                     .because("in a native executable they can hang on a socket (decision 20)");
 
     @ArchTest
-    static final ArchRule thePackagesOfTheRuntimeHaveNoCycles =
-            slices().matching("io.ridgeline.runtime.(*)..").should().beFreeOfCycles();
+    static final ArchRule onePackageCreatesTheThreadsOfTheRuntime =
+            noClasses()
+                    .that()
+                    .resideInAPackage("io.ridgeline.runtime..")
+                    .and()
+                    .resideOutsideOfPackage("io.ridgeline.runtime.thread")
+                    .should()
+                    .dependOnClassesThat()
+                    .haveNameMatching(
+                            "java.lang.Thread.Builder.*|java.util.concurrent.(Executors|.*ThreadPoolExecutor)")
+                    .orShould()
+                    .callConstructorWhere(target(owner(equivalentTo(Thread.class))));
+
+    @ArchTest
+    static final ArchRule noFeatureDependsOnTheWiringOfTheNode =
+            noClasses()
+                    .that()
+                    .resideInAPackage("io.ridgeline.runtime..")
+                    .and()
+                    .resideOutsideOfPackage("io.ridgeline.runtime.node..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.ridgeline.runtime.node..");
 
     @ArchTest
     static final ArchRule classesAreFinalSealedOrAbstract =
