@@ -105,9 +105,7 @@ public final class MemoryLog implements PartitionLog, LogReader {
         }
         Transaction transaction = entry.transaction();
         for (int i = 0; i < transaction.streams().size(); i++) {
-            heads.put(
-                    transaction.streams().get(i),
-                    transaction.firstVersion(i) + transaction.eventCount(i) - 1);
+            heads.put(transaction.streams().get(i), transaction.nextVersion(i) - 1);
         }
         Events events = transaction.events();
         while (events.next()) {

@@ -127,7 +127,7 @@ final class MemoryLogReader implements LogReader {
         }
         Transaction last = ofStream.lastEntry().getValue().transaction();
         int place = last.streams().indexOf(stream);
-        return last.firstVersion(place) + last.eventCount(place) - 1;
+        return last.nextVersion(place) - 1;
     }
 
     private NavigableMap<Long, Entry> ofStream(StreamKey stream) {

@@ -98,6 +98,6 @@ final class EventIndex {
     static long lastVersion(Entry entry, StreamKey stream) {
         Transaction transaction = entry.transaction();
         int place = transaction.streams().indexOf(stream);
-        return transaction.firstVersion(place) + transaction.eventCount(place) - 1;
+        return transaction.nextVersion(place) - 1;
     }
 }

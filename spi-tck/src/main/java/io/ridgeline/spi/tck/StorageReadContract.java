@@ -85,7 +85,7 @@ public abstract sealed class StorageReadContract extends StorageLogContract
             int place = last.streams().indexOf(stream);
             next =
                     direction == Direction.FORWARD
-                            ? last.firstVersion(place) + last.eventCount(place)
+                            ? last.nextVersion(place)
                             : last.firstVersion(place) - 1;
         }
     }

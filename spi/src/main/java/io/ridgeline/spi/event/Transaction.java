@@ -245,6 +245,13 @@ public final class Transaction {
         return ByteReader.getU64(bytes, versionOffsets[place]);
     }
 
+    /// {@return the version after the last event of a stream}
+    ///
+    /// @param place the position of the stream in [#streams]
+    public long nextVersion(int place) {
+        return firstVersion(place) + eventCount(place);
+    }
+
     /// {@return the number of a stream's events, at least one}
     ///
     /// @param place the position of the stream in [#streams]

@@ -143,7 +143,9 @@ final class FileLogReader implements LogReader {
 
     Optional<Entry> lastLocks(long lastIndex) {
         return query(() -> {
-            for (long at = index.lastLocks(lastIndex); at > 0; at = index.lastLocks(at - 1)) {
+            for (long at = index.searches().lastLocks(lastIndex);
+                    at > 0;
+                    at = index.searches().lastLocks(at - 1)) {
                 Entry entry = read(locate(at)).getFirst();
                 if (entry.kind() == EntryKind.LOCKS) {
                     return Optional.of(entry);
@@ -205,7 +207,7 @@ final class FileLogReader implements LogReader {
     }
 
     private Search.Page searchIndex(Search search, long lastIndex, int bytesMax) {
-        @Nullable SearchPlan plan = index.plan(search, lastIndex);
+        @Nullable SearchPlan plan = index.searches().plan(search, lastIndex);
         if (plan == null) {
             return Search.Page.END;
         }
@@ -254,7 +256,7 @@ final class FileLogReader implements LogReader {
 
     /// {@return the first entry in a range that may be a trim; −1 if there is none}
     long nextTrim(long firstIndex, long lastIndex) {
-        return query(() -> index.nextTrim(firstIndex, lastIndex));
+        return query(() -> index.searches().nextTrim(firstIndex, lastIndex));
     }
 
     /// {@return the segment of an entry, which must exist}
@@ -266,7 +268,7 @@ final class FileLogReader implements LogReader {
 
     /// {@return whether the log may have one of a transaction's events}
     boolean mayContainAny(Transaction transaction) {
-        return query(() -> index.mayContainAny(transaction));
+        return query(() -> index.searches().mayContainAny(transaction));
     }
 
     @Override
@@ -281,7 +283,7 @@ final class FileLogReader implements LogReader {
 
     private Optional<EventLocation> findEvent(
             @Nullable String partitionKey, UUID id, long lastIndex) {
-        Postings candidates = index.findEvent(partitionKey, id);
+        Postings candidates = index.searches().findEvent(partitionKey, id);
         for (int i = 0; i < candidates.count(); i++) {
             if (candidates.index(i) > lastIndex) {
                 continue;

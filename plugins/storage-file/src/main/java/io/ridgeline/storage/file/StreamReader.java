@@ -50,7 +50,7 @@ final class StreamReader {
         }
         int max = bytesMax < FEW_BYTES ? FEW_POSTINGS_FORWARD : POSTINGS_MAX;
         while (page.hasRoom()) {
-            Postings postings = index.findStream(stream, after, Direction.FORWARD, max);
+            Postings postings = index.searches().findStream(stream, after, Direction.FORWARD, max);
             if (!page.addAll(postings)) {
                 break;
             }
@@ -67,7 +67,7 @@ final class StreamReader {
         long upTo = version;
         int max = bytesMax < FEW_BYTES ? FEW_POSTINGS_BACKWARD : POSTINGS_MAX;
         while (upTo >= 0 && page.hasRoom()) {
-            Postings postings = index.findStream(stream, upTo, Direction.BACKWARD, max);
+            Postings postings = index.searches().findStream(stream, upTo, Direction.BACKWARD, max);
             if (!page.addAll(postings) || postings.count() < max) {
                 break;
             }
@@ -90,7 +90,7 @@ final class StreamReader {
     private static long nextVersion(Entry entry, StreamKey stream) {
         Transaction transaction = entry.transaction();
         int place = placeOf(stream, entry);
-        return transaction.firstVersion(place) + transaction.eventCount(place);
+        return transaction.nextVersion(place);
     }
 
     /// The result of a query so far.

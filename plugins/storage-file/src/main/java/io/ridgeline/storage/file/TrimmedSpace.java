@@ -236,7 +236,7 @@ final class TrimmedSpace {
                 add(
                         reader.segmentOf(entry.index()),
                         estimate(transaction, place, version, versionEnd));
-                version = transaction.firstVersion(place) + transaction.eventCount(place);
+                version = transaction.nextVersion(place);
                 bytes += entry.lengthBytes();
             }
         }

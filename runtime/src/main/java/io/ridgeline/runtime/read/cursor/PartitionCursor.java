@@ -241,7 +241,7 @@ public final class PartitionCursor {
         }
         Transaction last = page.entries().getLast().transaction();
         int place = last.streams().indexOf(key);
-        if (page.isLast() && next == last.firstVersion(place) + last.eventCount(place)) {
+        if (page.isLast() && next == last.nextVersion(place)) {
             exhaustedIndex = lastIndex;
         }
         return true;

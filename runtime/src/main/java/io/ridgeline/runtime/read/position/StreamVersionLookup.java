@@ -22,7 +22,7 @@ public record StreamVersionLookup(StreamKey stream) {
         }
         Transaction transaction = last.getFirst().transaction();
         int place = transaction.streams().indexOf(stream);
-        return transaction.firstVersion(place) + transaction.eventCount(place);
+        return transaction.nextVersion(place);
     }
 
     /// {@return the version of the first event of the stream after a sequence of the partition; the

@@ -1,20 +1,29 @@
 package io.ridgeline.storage.file.index;
 
+import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.storage.support.FilterTerm;
+import io.ridgeline.spi.storage.support.SearchPlan;
 import io.ridgeline.spi.storage.support.SelectionPlan;
+import io.ridgeline.spi.storage.support.Term;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Searches the index of one log over all of its partition keys: for the entries that match a
-/// filter, and for the names of streams. Any thread may call it.
+/// Searches the index of one log by content: for event ids, streams, queries, filters and the names
+/// of streams. Most results are candidates, since hashes are compared: the caller checks the
+/// entries. Any thread may call it.
 ///
-/// The entries in memory are searched one by one. Their number is limited, and appends therefore
-/// maintain no search structure for them.
+/// For filters and names, the entries in memory are searched one by one. Their number is limited,
+/// and appends therefore maintain no search structure for them.
 public final class LogSearches {
     /// The number of entries in memory that are searched while writers wait for the lock.
     private static final int LOCKED_ROWS_MAX = 4_096;
@@ -28,16 +37,108 @@ public final class LogSearches {
     private final BucketIndex bucket;
     private final Object lock;
     private final LogTail tail;
+    private final Hashes hashes;
     private final int logId;
     private final long salt;
 
-    LogSearches(PartitionIndex index, BucketIndex bucket, Object lock, LogTail tail, long salt) {
+    LogSearches(
+            PartitionIndex index, BucketIndex bucket, Object lock, LogTail tail, Hashes hashes) {
         this.index = index;
         this.bucket = bucket;
         this.lock = lock;
         this.tail = tail;
         this.logId = index.logId();
-        this.salt = salt;
+        this.hashes = hashes;
+        this.salt = hashes.logSalt(logId);
+    }
+
+    /// {@return the entries that may contain an event}
+    ///
+    /// @param partitionKey the partition key of the event; null for any
+    public Postings findEvent(@Nullable String partitionKey, UUID id) {
+        long key =
+                Hashes.id(
+                        salt,
+                        partitionKey == null ? 0 : hashes.text(partitionKey),
+                        id.getMostSignificantBits(),
+                        id.getLeastSignificantBits());
+        return bucket.findId(key, id.getMostSignificantBits(), logId, partitionKey == null);
+    }
+
+    /// {@return whether the log may have one of a transaction's events}
+    public boolean mayContainAny(Transaction transaction) {
+        return bucket.mayContainAny(transaction, logId, salt);
+    }
+
+    /// {@return the entries that may contain events of a stream: forward, those that begin after a
+    /// version, and backward, those that begin at or before it}
+    ///
+    /// @param max the number after which to stop, but not between equal versions
+    public Postings findStream(StreamKey stream, long version, Direction direction, int max) {
+        long key = hashes.stream(salt, hashes.text(stream.partitionKey()), stream);
+        boolean ascending = direction == Direction.FORWARD;
+        return bucket.find(PostingKind.STREAMS, key, logId, version, ascending, max);
+    }
+
+    /// {@return the plan for the next page of a search, by log index; null if its range has no
+    /// events}
+    public @Nullable SearchPlan plan(Search search, long lastIndex) {
+        long last = Math.min(lastIndex, index.indexEnd() - 1);
+        long after = search.afterSequence();
+        long first = after < 0 ? 1 : index.indexOfSequence(after + 1);
+        if (first > last || (after >= 0 && index.nextSequenceAfter(first) - 1 <= after)) {
+            return null;
+        }
+        SearchPlan small = plan(search, first, last, SearchPlan.FEW_POSTINGS);
+        return small.isComplete()
+                ? small
+                : plan(search, first, last, SearchPlan.postingsMax(Term.of(search.query()).size()));
+    }
+
+    private SearchPlan plan(Search search, long first, long last, int max) {
+        String key = search.partitionKey();
+        long keyHash = hashes.text(key);
+        long seed = Hashes.termSeed(salt, keyHash);
+        long @Nullable [] head = null;
+        Map<Term, long[]> postings = new HashMap<>();
+        for (Query.Item item : search.query().items()) {
+            for (Term term : Term.of(new Query(List.of(item)))) {
+                if (postings.containsKey(term)) {
+                    continue;
+                }
+                Postings found = bucket.findTerm(term.hash(seed), logId, first, max);
+                if (!(term instanceof Term.Tagged)) {
+                    if (head == null) {
+                        long stream = hashes.stream(salt, keyHash, new StreamKey(key, key));
+                        head =
+                                bucket.findStreamHead(stream, logId, first)
+                                        .indexesBetween(first, last);
+                    }
+                    found.addIndexes(Arrays.copyOf(head, Math.min(head.length, max)));
+                } else if (found.count() == 0) {
+                    // The item cannot match, as in most conditions.
+                    break;
+                }
+                postings.put(term, found.indexesBetween(first, last));
+            }
+        }
+        return new SearchPlan(search.query(), postings, max);
+    }
+
+    /// {@return the last entry up to an index that may be of kind [EntryKind#LOCKS]; −1 if there is
+    /// none}
+    public long lastLocks(long lastIndex) {
+        Postings found =
+                bucket.find(PostingKind.TERMS, Hashes.locks(salt), logId, lastIndex, false, 1);
+        return found.count() == 0 ? -1 : found.index(0);
+    }
+
+    /// {@return the first entry in a range that may be a trim; −1 if there is none}
+    public long nextTrim(long firstIndex, long lastIndex) {
+        long[] found =
+                bucket.findTerm(Hashes.trims(salt), logId, firstIndex, 1)
+                        .indexesBetween(firstIndex, lastIndex);
+        return found.length == 0 ? -1 : found[0];
     }
 
     /// {@return the indexes of the next entries that may have selected events, in a direction; no

@@ -1,30 +1,22 @@
 package io.ridgeline.storage.file.index;
 
 import io.ridgeline.spi.event.Events;
-import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
-import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.support.SearchPlan;
-import io.ridgeline.spi.storage.support.Term;
 import io.ridgeline.storage.file.manifest.EntryLocation;
 import io.ridgeline.storage.file.segment.Location;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.UUID;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// The index of one partition's log. It maps indexes, sequences, event ids, streams and terms to
 /// entries.
 ///
-/// The end of the log is in memory, the rest in sorted runs. Queries by id or stream return
-/// candidates, since they compare hashes: the caller checks the entries.
+/// The end of the log is in memory, the rest in sorted runs. This class finds entries by their
+/// position, and [LogSearches] by their content.
 ///
 /// Only the bucket's owner changes the index; any thread may query it. Queries throw
 /// [DamagedIndexException] if a run is damaged.
@@ -47,6 +39,7 @@ public final class PartitionIndex {
     private long nextSequence;
     private boolean mayHaveMissing;
     private volatile boolean mayHaveTrims;
+    private volatile LogSearches searches;
 
     PartitionIndex(BucketIndex bucket, Object lock, Hashes hashes, int logId) {
         this.bucket = bucket;
@@ -54,6 +47,7 @@ public final class PartitionIndex {
         this.hashes = hashes;
         this.logId = logId;
         this.salt = hashes.logSalt(logId);
+        this.searches = new LogSearches(this, bucket, lock, tail, hashes);
     }
 
     /// {@return the id of the log in the bucket's indexes; each format assigns a new one}
@@ -104,7 +98,7 @@ public final class PartitionIndex {
         }
         Transaction transaction = entry.transaction();
         long entryRef = EntryRef.of(logId, entry.index());
-        forEachKey(
+        IndexKeys.forEachKey(
                 transaction,
                 hashes,
                 salt,
@@ -117,7 +111,7 @@ public final class PartitionIndex {
         StreamVersionCache versions = bucket.streamVersions();
         for (int i = 0; i < transaction.streams().size(); i++) {
             StreamKey stream = transaction.streams().get(i);
-            long lastVersion = transaction.firstVersion(i) + transaction.eventCount(i) - 1;
+            long lastVersion = transaction.nextVersion(i) - 1;
             versions.put(logId, stream, lastVersion);
         }
     }
@@ -131,49 +125,10 @@ public final class PartitionIndex {
     }
 
     private void addTerms(Entry entry, MemTable table) {
-        table.addTerms(terms(entry, hashes, salt), EntryRef.of(logId, entry.index()));
+        table.addTerms(IndexKeys.terms(entry, hashes, salt), EntryRef.of(logId, entry.index()));
         if (entry.kind() == EntryKind.TRIM) {
             mayHaveTrims = true;
         }
-    }
-
-    /// {@return the keys of kind [PostingKind#TERMS] of an entry with events, in ascending order}
-    static long[] terms(Entry entry, Hashes hashes, long salt) {
-        Transaction transaction = entry.transaction();
-        String key = transaction.partitionKey();
-        boolean isStreamHead =
-                transaction.streams().size() == 1
-                        && transaction.streams().getFirst().stream().equals(key)
-                        && transaction.firstVersion(0) < Term.STREAM_HEAD_EVENTS;
-        long[] terms =
-                Term.hashes(transaction, Hashes.termSeed(salt, hashes.text(key)), isStreamHead);
-        return entry.kind() == EntryKind.TRIM
-                ? LongStream.concat(Arrays.stream(terms), LongStream.of(Hashes.trims(salt)))
-                        .sorted()
-                        .toArray()
-                : terms;
-    }
-
-    /// Visits the keys under which a transaction is indexed, apart from its [#terms].
-    ///
-    /// @param salt the salt of the log
-    static void forEachKey(Transaction transaction, Hashes hashes, long salt, KeyVisitor visitor) {
-        long partitionKey = hashes.text(transaction.partitionKey());
-        Events events = transaction.events();
-        while (events.next()) {
-            long id = Hashes.id(salt, partitionKey, events.idHigh(), events.idLow());
-            visitor.visit(PostingKind.IDS, id, 0);
-        }
-        for (int i = 0; i < transaction.streams().size(); i++) {
-            long stream = hashes.stream(salt, partitionKey, transaction.streams().get(i));
-            visitor.visit(PostingKind.STREAMS, stream, transaction.firstVersion(i));
-        }
-    }
-
-    /// Takes a key of a transaction, with version 0 if the kind has no versions.
-    @FunctionalInterface
-    interface KeyVisitor {
-        void visit(PostingKind kind, long key, long version);
     }
 
     /// Adds entries whose location is unknown, up to an index.
@@ -252,7 +207,7 @@ public final class PartitionIndex {
             bucket.removeAfter(logId, 0);
             logId = newLogId;
             salt = hashes.logSalt(newLogId);
-            tail = new LogTail(1);
+            resetTail(1);
             flushLimit = 0;
             mayHaveTrims = false;
             nextSequence = 0;
@@ -269,15 +224,20 @@ public final class PartitionIndex {
             nextSequence = runs.nextSequence(logId);
         }
         synchronized (lock) {
-            tail = new LogTail(lastIndex + 1);
+            resetTail(lastIndex + 1);
         }
         try {
-            mayHaveTrims = nextTrim(1, lastIndex) > 0;
+            mayHaveTrims = searches.nextTrim(1, lastIndex) > 0;
         } catch (DamagedIndexException e) {
             // Queries report the damage.
             mayHaveTrims = true;
         }
         return lastIndex;
+    }
+
+    private void resetTail(long firstIndex) {
+        tail = new LogTail(firstIndex);
+        searches = new LogSearches(this, bucket, lock, tail, hashes);
     }
 
     /// Allows entries up to an index to move to a run. They must be confirmed and durable.
@@ -526,35 +486,7 @@ public final class PartitionIndex {
         }
     }
 
-    // Queries by event id and stream.
-
-    /// {@return the entries that may contain an event}
-    ///
-    /// @param partitionKey the partition key of the event; null for any
-    public Postings findEvent(@Nullable String partitionKey, UUID id) {
-        long key =
-                Hashes.id(
-                        salt,
-                        partitionKey == null ? 0 : hashes.text(partitionKey),
-                        id.getMostSignificantBits(),
-                        id.getLeastSignificantBits());
-        return bucket.findId(key, id.getMostSignificantBits(), logId, partitionKey == null);
-    }
-
-    /// {@return whether the log may have one of a transaction's events}
-    public boolean mayContainAny(Transaction transaction) {
-        return bucket.mayContainAny(transaction, logId, salt);
-    }
-
-    /// {@return the entries that may contain events of a stream: forward, those that begin after a
-    /// version, and backward, those that begin at or before it}
-    ///
-    /// @param max the number after which to stop, but not between equal versions
-    public Postings findStream(StreamKey stream, long version, Direction direction, int max) {
-        long key = hashes.stream(salt, hashes.text(stream.partitionKey()), stream);
-        boolean ascending = direction == Direction.FORWARD;
-        return bucket.find(PostingKind.STREAMS, key, logId, version, ascending, max);
-    }
+    // For searches.
 
     /// Finds the entries of postings, which lie anywhere in the log, until the result is full.
     ///
@@ -595,8 +527,6 @@ public final class PartitionIndex {
         return next;
     }
 
-    // Searches and trims.
-
     /// {@return the first missing entry that may have events after a sequence; −1 if there is none}
     public long firstMissingAfter(long sequence) {
         synchronized (lock) {
@@ -609,54 +539,9 @@ public final class PartitionIndex {
         }
     }
 
-    /// {@return the plan for the next page of a search, by log index; null if its range has no
-    /// events}
-    public @Nullable SearchPlan plan(Search search, long lastIndex) {
-        long last = Math.min(lastIndex, indexEnd() - 1);
-        long after = search.afterSequence();
-        long first = after < 0 ? 1 : indexOfSequence(after + 1);
-        if (first > last || (after >= 0 && nextSequenceAfter(first) - 1 <= after)) {
-            return null;
-        }
-        SearchPlan small = plan(search, first, last, SearchPlan.FEW_POSTINGS);
-        return small.isComplete()
-                ? small
-                : plan(search, first, last, SearchPlan.postingsMax(Term.of(search.query()).size()));
-    }
-
-    private SearchPlan plan(Search search, long first, long last, int max) {
-        String key = search.partitionKey();
-        long keyHash = hashes.text(key);
-        long seed = Hashes.termSeed(salt, keyHash);
-        long @Nullable [] head = null;
-        Map<Term, long[]> postings = new HashMap<>();
-        for (Query.Item item : search.query().items()) {
-            for (Term term : Term.of(new Query(List.of(item)))) {
-                if (postings.containsKey(term)) {
-                    continue;
-                }
-                Postings found = bucket.findTerm(term.hash(seed), logId, first, max);
-                if (!(term instanceof Term.Tagged)) {
-                    if (head == null) {
-                        long stream = hashes.stream(salt, keyHash, new StreamKey(key, key));
-                        head =
-                                bucket.findStreamHead(stream, logId, first)
-                                        .indexesBetween(first, last);
-                    }
-                    found.addIndexes(Arrays.copyOf(head, Math.min(head.length, max)));
-                } else if (found.count() == 0) {
-                    // The item cannot match, as in most conditions.
-                    break;
-                }
-                postings.put(term, found.indexesBetween(first, last));
-            }
-        }
-        return new SearchPlan(search.query(), postings, max);
-    }
-
-    /// {@return the searches over all partition keys, for use until the log is formatted}
+    /// {@return the searches by content, for use until the log is formatted}
     public LogSearches searches() {
-        return new LogSearches(this, bucket, lock, tail, salt);
+        return searches;
     }
 
     /// Finds the entries at some indexes, until they have enough events for a page of a search.
@@ -687,25 +572,9 @@ public final class PartitionIndex {
         }
     }
 
-    /// {@return the last entry up to an index that may be of kind [EntryKind#LOCKS]; −1 if there is
-    /// none}
-    public long lastLocks(long lastIndex) {
-        Postings found =
-                bucket.find(PostingKind.TERMS, Hashes.locks(salt), logId, lastIndex, false, 1);
-        return found.count() == 0 ? -1 : found.index(0);
-    }
-
     /// {@return false if the log has no trim}
     public boolean mayHaveTrims() {
         return mayHaveTrims;
-    }
-
-    /// {@return the first entry in a range that may be a trim; −1 if there is none}
-    public long nextTrim(long firstIndex, long lastIndex) {
-        long[] found =
-                bucket.findTerm(Hashes.trims(salt), logId, firstIndex, 1)
-                        .indexesBetween(firstIndex, lastIndex);
-        return found.length == 0 ? -1 : found[0];
     }
 
     // For BucketIndex and CachedEntries, with the lock held.

@@ -3,27 +3,34 @@ package io.ridgeline.storage.file.index;
 import io.ridgeline.storage.file.disk.Disk;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Merges several consecutive runs into one, in small steps. Omits logs that are not in use any
 /// more; their event ids and streams stay, and do no harm.
 final class SortedRunMerger implements AutoCloseable {
     private static final int STEP_ROWS = 20_000;
+    private static final List<PostingKind> KINDS = List.of(PostingKind.values());
 
     private final List<SortedRun> runs;
     private final Disk disk;
     private final String folder;
     private final int number;
     private final EntryTable.Writer entries;
-    private final NameMerger names;
-    private final List<PostingMerger> postings = new ArrayList<>();
+    private final IntPredicate isLogInUse;
+    private final NameTable.Writer names;
+    private final List<PostingTable.Writer> postings = new ArrayList<>();
 
     /// The number of files of the new run that are complete. The entries come first, and the names
     /// last.
     private int finishedFiles;
+
+    /// The merger of the postings or names that are being written.
+    private @Nullable RowMerger<?> current;
 
     // Progress in the entries: by log, by run, by index.
     private final List<Integer> logIds;
@@ -40,6 +47,7 @@ final class SortedRunMerger implements AutoCloseable {
         this.folder = folder;
         this.number = number;
         this.runs = List.copyOf(runs);
+        this.isLogInUse = isLogInUse;
         TreeSet<Integer> all = new TreeSet<>();
         for (SortedRun run : runs) {
             run.entries.ranges().forEach(range -> all.add(range.logId()));
@@ -47,13 +55,12 @@ final class SortedRunMerger implements AutoCloseable {
         all.removeIf(logId -> !isLogInUse.test(logId));
         this.logIds = new ArrayList<>(all);
         this.entries = new EntryTable.Writer(disk, SortedRun.entriesPath(folder, number));
-        this.names =
-                new NameMerger(
-                        this.runs,
-                        isLogInUse,
-                        new NameTable.Writer(disk, SortedRun.namesPath(folder, number)));
-        for (PostingKind kind : PostingKind.values()) {
-            postings.add(new PostingMerger(kind));
+        this.names = new NameTable.Writer(disk, SortedRun.namesPath(folder, number));
+        for (PostingKind kind : KINDS) {
+            long rows = runs.stream().mapToLong(run -> run.postings(kind).rowCount()).sum();
+            postings.add(
+                    new PostingTable.Writer(
+                            disk, SortedRun.path(folder, number, kind), kind, rows));
         }
     }
 
@@ -77,16 +84,49 @@ final class SortedRunMerger implements AutoCloseable {
                 finishedFiles++;
             }
         } else if (finishedFiles <= postings.size()) {
-            PostingMerger current = postings.get(finishedFiles - 1);
-            if (!current.merge()) {
-                current.finish();
+            PostingKind kind = KINDS.get(finishedFiles - 1);
+            PostingTable.Writer out = postings.get(finishedFiles - 1);
+            if (!mergeRows(() -> postingMerger(kind, out))) {
+                IdRange idRange = new IdRange();
+                runs.forEach(run -> idRange.addAll(run.postings(kind).idRange()));
+                out.finish(idRange);
                 finishedFiles++;
             }
-        } else if (!names.step(STEP_ROWS)) {
+        } else if (!mergeRows(this::nameMerger)) {
+            names.finish();
             disk.syncFolder(folder);
             return false;
         }
         return true;
+    }
+
+    /// {@return whether the current file has more rows}
+    ///
+    /// @param first creates its merger at the first step
+    private boolean mergeRows(Supplier<RowMerger<?>> first) throws IOException {
+        RowMerger<?> merger = current == null ? first.get() : current;
+        current = merger.step(STEP_ROWS) ? merger : null;
+        return current != null;
+    }
+
+    private RowMerger<?> postingMerger(PostingKind kind, PostingTable.Writer out) {
+        return new RowMerger<>(
+                runs.stream().map(run -> run.postings(kind).allRows()),
+                PostingTable.Cursor::next,
+                (a, b) -> BlockReader.compare(a.key, a.second, b.key, b.second),
+                row -> out.add(row.key, row.second, row.third));
+    }
+
+    private RowMerger<?> nameMerger() {
+        return new RowMerger<>(
+                runs.stream().map(run -> run.names.allRows()),
+                NameTable.Cursor::next,
+                Comparator.comparing(NameTable.Cursor::row),
+                cursor -> {
+                    if (isLogInUse.test(cursor.row().logId)) {
+                        names.add(cursor.row());
+                    }
+                });
     }
 
     private boolean mergeEntries() throws IOException {
@@ -127,71 +167,6 @@ final class SortedRunMerger implements AutoCloseable {
     public void close() {
         entries.close();
         names.close();
-        postings.forEach(merger -> merger.out.close());
-    }
-
-    /// Merges the tables of one kind.
-    private final class PostingMerger {
-        private final PostingKind kind;
-        private final PostingTable.Writer out;
-
-        /// Cursors over the tables of all runs that have rows left. Null until the first row is
-        /// merged.
-        private @Nullable List<PostingTable.Cursor> cursors;
-
-        private PostingMerger(PostingKind kind) throws IOException {
-            this.kind = kind;
-            long rows = runs.stream().mapToLong(run -> run.postings(kind).rowCount()).sum();
-            out = new PostingTable.Writer(disk, SortedRun.path(folder, number, kind), kind, rows);
-        }
-
-        /// Merges some rows.
-        ///
-        /// @return whether there may be more
-        private boolean merge() throws IOException {
-            List<PostingTable.Cursor> open = cursors;
-            if (open == null) {
-                open = openCursors();
-                cursors = open;
-            }
-            for (int left = STEP_ROWS; left > 0 && !open.isEmpty(); left--) {
-                PostingTable.Cursor lowest = lowest(open);
-                out.add(lowest.key, lowest.second, lowest.third);
-                if (!lowest.next()) {
-                    open.remove(lowest);
-                }
-            }
-            return !open.isEmpty();
-        }
-
-        /// {@return the cursor with the lowest row; there are too few for a priority queue to pay
-        /// off}
-        private static PostingTable.Cursor lowest(List<PostingTable.Cursor> open) {
-            PostingTable.Cursor lowest = open.getFirst();
-            for (int i = 1; i < open.size(); i++) {
-                PostingTable.Cursor other = open.get(i);
-                if (BlockReader.compare(other.key, other.second, lowest.key, lowest.second) < 0) {
-                    lowest = other;
-                }
-            }
-            return lowest;
-        }
-
-        private void finish() throws IOException {
-            IdRange idRange = new IdRange();
-            runs.forEach(run -> idRange.addAll(run.postings(kind).idRange()));
-            out.finish(idRange);
-        }
-
-        private List<PostingTable.Cursor> openCursors() {
-            List<PostingTable.Cursor> open = new ArrayList<>();
-            for (SortedRun run : runs) {
-                PostingTable.Cursor cursor = run.postings(kind).allRows();
-                if (cursor.next()) {
-                    open.add(cursor);
-                }
-            }
-            return open;
-        }
+        postings.forEach(PostingTable.Writer::close);
     }
 }

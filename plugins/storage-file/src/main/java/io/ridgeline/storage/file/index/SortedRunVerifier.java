@@ -158,7 +158,7 @@ public final class SortedRunVerifier {
         }
     }
 
-    private void forEachKey(Entry entry, int logId, PartitionIndex.KeyVisitor visitor) {
+    private void forEachKey(Entry entry, int logId, IndexKeys.KeyVisitor visitor) {
         long salt = hashes.logSalt(logId);
         if (entry.kind() == EntryKind.LOCKS) {
             visitor.visit(PostingKind.TERMS, Hashes.locks(salt), entry.index());
@@ -166,10 +166,10 @@ public final class SortedRunVerifier {
         if (!entry.hasEvents()) {
             return;
         }
-        PartitionIndex.forEachKey(entry.transaction(), hashes, salt, visitor);
+        IndexKeys.forEachKey(entry.transaction(), hashes, salt, visitor);
         // A repair may bring back tags that were purged before the entry was indexed.
         if (!isRepaired.test(EntryRef.of(logId, entry.index()))) {
-            for (long term : PartitionIndex.terms(entry, hashes, salt)) {
+            for (long term : IndexKeys.terms(entry, hashes, salt)) {
                 visitor.visit(PostingKind.TERMS, term, entry.index());
             }
             for (long key : filterKeys.of(entry.transaction(), salt)) {

@@ -88,21 +88,14 @@ public final class LogScan {
     public record UnprovenBatch(
             long location, Batch batch, ByteBuffer body, @Nullable SegmentHeader segment) {}
 
-    /// The value of `previousBatch` if the previous batch could not be read.
-    private static final long UNKNOWN = Long.MIN_VALUE;
-
     private final List<Source> sources;
     private final long provenEnd;
     private final Visitor visitor;
+    private final BatchChain chain = new BatchChain();
     private final List<String> notes = new ArrayList<>();
     private final Set<Long> usedSegments = new HashSet<>();
     private final Map<Long, SegmentHeader> headers = new HashMap<>();
 
-    /// The number of the next batch.
-    private long expected = 1;
-
-    private long lastControl;
-    private long previousBatch = UNKNOWN;
     private long bytesRead;
 
     /// The last intact batch, which is passed on once something proves it.
@@ -117,8 +110,6 @@ public final class LogScan {
 
     private long endSegment;
     private @Nullable SegmentHeader endHeader;
-    private int end;
-    private boolean isDamaged;
     private long tornAt;
     private final Set<Long> torn = new TreeSet<>();
 
@@ -165,27 +156,27 @@ public final class LogScan {
         if (last != null && last.segment != null) {
             // The segment's header is not proven either, so the log ends in the previous segment.
             endSegment = Location.segment(last.segment.previous());
-            end = Location.offset(last.segment.previous());
+            chain.end = Location.offset(last.segment.previous());
         }
-        long number = expected - 1;
-        long previous = previousBatch;
+        long number = chain.expected - 1;
+        long previous = chain.previousBatch;
         boolean isIdle = last == null && markNumber == number && number > 0;
         if (last != null) {
             number = last.batch.number() - 1;
             previous = last.batch.previous();
-            lastControl = last.batch.lastControl();
+            chain.lastControl = last.batch.lastControl();
         } else if (isIdle) {
             number--;
             previous = markPrevious;
         }
         return new End(
                 endSegment,
-                end,
+                chain.end,
                 number,
-                lastControl,
+                chain.lastControl,
                 (int) previous,
                 last,
-                isDamaged,
+                chain.isDamaged,
                 tornAt,
                 Set.copyOf(torn),
                 isIdle,
@@ -276,20 +267,21 @@ public final class LogScan {
     private void beginSegment(SegmentHeader header, Source source) throws IOException {
         if (endSegment != 0) {
             passPending();
-            if (header.firstBatch() > expected) {
-                visitor.gap(header.lastControl() >= expected, "before segment " + source.number);
+            if (header.firstBatch() > chain.expected) {
+                visitor.gap(
+                        header.lastControl() >= chain.expected, "before segment " + source.number);
             }
             // Any data after the end that this segment names is invalid.
-            isDamaged = false;
+            chain.isDamaged = false;
             tornAt = 0;
         }
-        expected = header.firstBatch();
-        lastControl = header.lastControl();
-        previousBatch = header.previousBatch();
+        chain.expected = header.firstBatch();
+        chain.lastControl = header.lastControl();
+        chain.previousBatch = header.previousBatch();
         visitor.header(header);
         endSegment = source.number;
         endHeader = header;
-        end = header.headerBytes();
+        chain.end = header.headerBytes();
     }
 
     private void readSegment(
@@ -302,7 +294,7 @@ public final class LogScan {
         endSegment = reader.number();
         while (offset < limit) {
             Batch batch = reader.batch(offset);
-            if (batch != null && isNext(batch) && reader.isIntact(offset, batch)) {
+            if (batch != null && chain.isNext(batch) && reader.isIntact(offset, batch)) {
                 readBatch(reader, offset, batch);
                 offset = Batch.end(offset, batch.bodyBytes());
                 continue;
@@ -311,7 +303,7 @@ public final class LogScan {
             if (batch == null && mayEnd && reader.isZero(offset, limit)) {
                 return;
             }
-            long later = reader.findBatch(offset + Batch.ALIGNMENT, limit, expected);
+            long later = reader.findBatch(offset + Batch.ALIGNMENT, limit, chain.expected);
             if (mayEnd
                     && (later < 0
                             ? reader.unreadableFrom() >= reader.size()
@@ -320,16 +312,12 @@ public final class LogScan {
                 notes.add("torn last write at " + Location.toString(tornAt));
                 return;
             }
-            offset = skipDamage(reader, offset, batch, later, follower);
+            passPending();
+            offset = new Salvage(reader, chain, visitor).skip(offset, batch, later, follower);
             if (offset < 0) {
                 return;
             }
         }
-    }
-
-    private boolean isNext(Batch batch) {
-        return batch.number() == expected
-                && (previousBatch == UNKNOWN || batch.previous() == (int) previousBatch);
     }
 
     /// {@return whether the only readable batch after a torn one is the copy of its control
@@ -338,201 +326,8 @@ public final class LogScan {
         Batch copy = reader.batch(later);
         return copy != null
                 && copy.isCopy()
-                && copy.number() == expected + 1
+                && copy.number() == chain.expected + 1
                 && reader.findBatch(later + Batch.ALIGNMENT, reader.size(), copy.number() + 1) < 0;
-    }
-
-    /// Continues after durable data that cannot be read, and saves as many records as possible.
-    ///
-    /// @param batch the header of the damaged batch, if that is intact
-    /// @param later the offset of the next readable batch, or −1
-    /// @return the offset at which to continue, or −1 at the end of the segment
-    private long skipDamage(
-            SegmentReader reader,
-            long offset,
-            @Nullable Batch batch,
-            long later,
-            @Nullable SegmentHeader next)
-            throws IOException {
-        passPending();
-        String where = Location.toString(reader.location(offset));
-        @Nullable Batch found = later < 0 ? null : reader.batch(later);
-        if (found != null && found.number() == expected + 1) {
-            if (lastControl == expected - 1 && !found.isCopy()) {
-                // Only a copy is damaged, and its original was read.
-                expected++;
-                previousBatch = UNKNOWN;
-                return later;
-            }
-            if (batch == null && restoreBatch(reader, offset, later, found)) {
-                return later;
-            }
-        }
-        boolean withControls =
-                found != null
-                        ? found.lastControl() >= expected
-                        : next == null || next.lastControl() >= expected;
-        if (batch != null && batch.number() == expected) {
-            ByteBuffer copy = copyOfControls(reader, later, found);
-            if (salvageRecords(reader, offset, batch, copy, withControls, where)) {
-                expected++;
-                previousBatch = batch.checksum();
-                end = (int) Batch.end(offset, batch.bodyBytes());
-                return Batch.end(offset, batch.bodyBytes());
-            }
-        }
-        if (found == null) {
-            visitor.gap(withControls, where);
-            isDamaged |= next == null;
-            previousBatch = UNKNOWN;
-            return -1;
-        }
-        if (found.number() == expected && !found.isCopy()) {
-            // Only the header of the segment is damaged.
-            return later;
-        }
-        previousBatch = UNKNOWN;
-        if (found.isCopy() && found.number() > expected && reader.isIntact(later, found)) {
-            int at = reader.load(later, Batch.HEADER_BYTES + found.bodyBytes());
-            passRecords(
-                    reader.bytes(),
-                    at + Batch.HEADER_BYTES,
-                    found.bodyBytes(),
-                    reader.location(later + Batch.HEADER_BYTES));
-            visitor.gap(withControls, where);
-            lastControl = found.number() - 1;
-            expected = found.number() + 1;
-            end = (int) Batch.end(later, found.bodyBytes());
-            return end;
-        }
-        visitor.gap(withControls || found.isCopy(), where);
-        expected = found.isCopy() ? found.number() + 1 : found.number();
-        return found.isCopy() ? Batch.end(later, found.bodyBytes()) : later;
-    }
-
-    /// Restores a batch whose header is damaged. The next batch has the checksum of that header, so
-    /// a reconstructed header can be verified.
-    ///
-    /// @return false if that is impossible
-    private boolean restoreBatch(SegmentReader reader, long offset, long later, Batch found)
-            throws IOException {
-        if (previousBatch == UNKNOWN) {
-            return false;
-        }
-        int length = (int) (later - offset);
-        int start = reader.load(offset, length);
-        int limit = start + length;
-        int at = start + Batch.HEADER_BYTES;
-        if (limit > reader.bytes().limit()) {
-            return false;
-        }
-        while (Batch.end(0, at - start - Batch.HEADER_BYTES) < length) {
-            int record = Records.length(reader.bytes(), at, limit);
-            if (record < 0 || !Records.isIntact(reader.bytes(), at, record)) {
-                return false;
-            }
-            at += record;
-        }
-        int bodyBytes = at - start - Batch.HEADER_BYTES;
-        ByteBuffer whole = ByteBuffer.allocate(at - start);
-        whole.put(0, reader.bytes(), start, at - start);
-        int checksum =
-                Batch.seal(
-                        whole,
-                        0,
-                        reader.salt(),
-                        offset,
-                        expected,
-                        lastControl,
-                        bodyBytes,
-                        (int) previousBatch,
-                        false);
-        if (checksum != found.previous()) {
-            return false;
-        }
-        long location = reader.location(offset + Batch.HEADER_BYTES);
-        if (passRecords(whole, Batch.HEADER_BYTES, bodyBytes, location)) {
-            lastControl = expected;
-        }
-        expected++;
-        previousBatch = checksum;
-        end = (int) later;
-        return true;
-    }
-
-    /// {@return the copy of the expected batch's control records; empty if there is none}
-    private ByteBuffer copyOfControls(SegmentReader reader, long later, @Nullable Batch found) {
-        if (found == null
-                || !found.isCopy()
-                || found.number() != expected + 1
-                || !reader.isIntact(later, found)) {
-            return ByteBuffer.allocate(0);
-        }
-        int at = reader.load(later, Batch.HEADER_BYTES + found.bodyBytes());
-        byte[] records = new byte[found.bodyBytes()];
-        reader.bytes().get(at + Batch.HEADER_BYTES, records);
-        return ByteBuffer.wrap(records);
-    }
-
-    /// Passes on the intact records of a damaged batch, and those that its copy has.
-    ///
-    /// @param copy the copy of its control records
-    /// @return whether the end of the batch was reached
-    private boolean salvageRecords(
-            SegmentReader reader,
-            long offset,
-            Batch batch,
-            ByteBuffer copy,
-            boolean withControls,
-            String where)
-            throws IOException {
-        int copyAt = 0;
-        int at = reader.load(offset, Batch.HEADER_BYTES + batch.bodyBytes()) + Batch.HEADER_BYTES;
-        int limit = Math.min(reader.bytes().limit(), at + batch.bodyBytes());
-        long location = reader.location(offset + Batch.HEADER_BYTES) - at;
-        while (at < limit) {
-            int length = Records.length(reader.bytes(), at, limit);
-            if (length < 0) {
-                return false;
-            }
-            if (Records.isIntact(reader.bytes(), at, length)) {
-                visitor.record(reader.bytes(), at, length, location + at);
-                copyAt += Records.isControl(reader.bytes(), at) ? length : 0;
-            } else if (isSameRecord(reader.bytes(), at, length, copy, copyAt)) {
-                visitor.record(copy, copyAt, length, location + at);
-                copyAt += length;
-            } else if (isSameRecord(reader.bytes(), at, length, Records.padding(length), 0)) {
-                // Padding has no content that could be lost.
-                at += length;
-                continue;
-            } else if (at + length == limit || isIntactAt(reader.bytes(), at + length, limit)) {
-                visitor.damagedRecord(reader.bytes(), at);
-                visitor.gap(withControls, where);
-            } else {
-                return false;
-            }
-            at += length;
-        }
-        return at == limit && limit - batch.bodyBytes() >= 0;
-    }
-
-    /// {@return whether a damaged record and an intact one were the same: then only a few bytes
-    /// differ, while two different records always differ in more}
-    private static boolean isSameRecord(
-            ByteBuffer bytes, int at, int length, ByteBuffer copy, int copyAt) {
-        if (Records.length(copy, copyAt, copy.limit()) != length) {
-            return false;
-        }
-        int different = 0;
-        for (int i = 0; i < length; i++) {
-            different += bytes.get(at + i) == copy.get(copyAt + i) ? 0 : 1;
-        }
-        return different < Integer.BYTES;
-    }
-
-    private static boolean isIntactAt(ByteBuffer bytes, int at, int limit) {
-        int length = Records.length(bytes, at, limit);
-        return length > 0 && Records.isIntact(bytes, at, length);
     }
 
     private void readBatch(SegmentReader reader, long offset, Batch batch) throws IOException {
@@ -541,11 +336,11 @@ public final class LogScan {
         if (!batch.isCopy()) {
             passPending();
             // All earlier batches were synced before this one was written, marks included.
-            end = (int) offset;
+            chain.end = (int) offset;
             if (batch.bodyBytes() == 0) {
                 // A mark. It may not be durable itself, so the next batch overwrites it.
                 markNumber = batch.number();
-                markPrevious = previousBatch;
+                markPrevious = chain.previousBatch;
             } else {
                 int at = reader.load(offset, Batch.HEADER_BYTES + batch.bodyBytes());
                 byte[] body = new byte[batch.bodyBytes()];
@@ -565,11 +360,11 @@ public final class LogScan {
             }
         }
         if (batch.isCopy() && pending == null) {
-            end = (int) batchEnd;
+            chain.end = (int) batchEnd;
         }
         pendingEnd = (int) batchEnd;
-        expected = batch.number() + 1;
-        previousBatch = batch.checksum();
+        chain.expected = batch.number() + 1;
+        chain.previousBatch = batch.checksum();
         if (isProven) {
             passPending();
         }
@@ -581,15 +376,16 @@ public final class LogScan {
         if (last != null) {
             pending = null;
             long location = last.location + Batch.HEADER_BYTES;
-            if (passRecords(last.body, 0, last.body.limit(), location)) {
-                lastControl = last.batch.number();
+            if (passRecords(visitor, last.body, 0, last.body.limit(), location)) {
+                chain.lastControl = last.batch.number();
             }
-            end = pendingEnd;
+            chain.end = pendingEnd;
         }
     }
 
     /// {@return whether there were control records}
-    private boolean passRecords(ByteBuffer bytes, int start, int length, long location)
+    static boolean passRecords(
+            Visitor visitor, ByteBuffer bytes, int start, int length, long location)
             throws IOException {
         int at = start;
         boolean hasControls = false;

@@ -54,7 +54,7 @@ class BucketIndexTest {
             index.add(PARTITION, log);
             for (int i = 1; i <= ids.size(); i++) {
                 Entry entry = entry(i, ids.get(i - 1));
-                assertThat(log.mayContainAny(entry.transaction())).isFalse();
+                assertThat(log.searches().mayContainAny(entry.transaction())).isFalse();
                 log.add(entry, location(i));
                 log.setFlushLimit(i);
                 flush(index, i);
@@ -74,10 +74,10 @@ class BucketIndexTest {
     private static void assertThatAllAreFound(PartitionIndex log, List<UUID> ids) {
         for (int i = 1; i <= ids.size(); i++) {
             UUID id = ids.get(i - 1);
-            Postings found = log.findEvent("s", id);
+            Postings found = log.searches().findEvent("s", id);
             assertThat(found.count()).isEqualTo(1);
             assertThat(found.index(0)).isEqualTo(i);
-            assertThat(log.mayContainAny(entry(9, id).transaction())).isTrue();
+            assertThat(log.searches().mayContainAny(entry(9, id).transaction())).isTrue();
         }
     }
 
@@ -105,11 +105,11 @@ class BucketIndexTest {
 
             assertThat(log.firstIndexInMemory()).isEqualTo(2);
             for (int i = 1; i <= 3; i++) {
-                Postings found = log.findEvent("s", TestEntries.id(i));
+                Postings found = log.searches().findEvent("s", TestEntries.id(i));
                 assertThat(found.count()).isEqualTo(1);
                 assertThat(found.index(0)).isEqualTo(i);
             }
-            Postings stream = log.findStream(STREAM, -1, Direction.FORWARD, 10);
+            Postings stream = log.searches().findStream(STREAM, -1, Direction.FORWARD, 10);
             assertThat(stream.count()).isEqualTo(3);
         }
     }
