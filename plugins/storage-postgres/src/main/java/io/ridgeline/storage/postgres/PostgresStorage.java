@@ -6,6 +6,17 @@ import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StorageException.Kind;
+import io.ridgeline.storage.postgres.connection.CheckedConnections;
+import io.ridgeline.storage.postgres.connection.ConnectionPool;
+import io.ridgeline.storage.postgres.connection.Database;
+import io.ridgeline.storage.postgres.connection.OwnerLock;
+import io.ridgeline.storage.postgres.connection.ServerSettings;
+import io.ridgeline.storage.postgres.log.BucketLoader;
+import io.ridgeline.storage.postgres.log.PostgresBucket;
+import io.ridgeline.storage.postgres.log.SyncCounterFile;
+import io.ridgeline.storage.postgres.schema.QuerySchema;
+import io.ridgeline.storage.postgres.schema.Schema;
+import io.ridgeline.storage.postgres.sql.StoredText;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -46,7 +57,7 @@ final class PostgresStorage implements EventStorage {
         this.connections = connections;
         this.database = database;
         this.context = context;
-        this.schema = PostgresStorageProvider.schema(context.config());
+        this.schema = ConnectionPool.schema(context.config());
         this.lock = lock;
         this.run = run;
         this.isRepair = isRepair;
@@ -57,7 +68,7 @@ final class PostgresStorage implements EventStorage {
     /// @param isRepair whether to search unreplicated partitions for damage, and to replace it
     /// @param dryRun whether to discard all changes
     static PostgresStorage open(ProviderContext context, boolean isRepair, boolean dryRun) {
-        String schema = PostgresStorageProvider.schema(context.config());
+        String schema = ConnectionPool.schema(context.config());
         ConnectionPool connections = ConnectionPool.open(context.config());
         OwnerLock lock = null;
         try {

@@ -3,18 +3,15 @@ package io.ridgeline.storage.postgres;
 import io.ridgeline.spi.ProviderContext;
 import io.ridgeline.spi.config.ConfigKey;
 import io.ridgeline.spi.config.ConfigurationException;
-import io.ridgeline.spi.config.ProviderConfig;
 import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.storage.EventStorageProvider;
 import io.ridgeline.spi.storage.VerificationReport;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /// Provides the storage that keeps the logs in PostgreSQL 15 or newer:
 /// `ridgeline.storage.type=postgres`.
 public final class PostgresStorageProvider implements EventStorageProvider {
-    private static final Pattern SCHEMA = Pattern.compile("[a-z_][a-z0-9_]{0,62}");
 
     private static final List<ConfigKey> KEYS =
             List.of(
@@ -72,17 +69,5 @@ public final class PostgresStorageProvider implements EventStorageProvider {
                     context.dataFolder().toString(),
                     "the data folder of a node that has run");
         }
-    }
-
-    /// {@return the configured schema}
-    static String schema(ProviderConfig config) {
-        String schema = config.text("schema");
-        if (!SCHEMA.matcher(schema).matches()) {
-            throw new ConfigurationException(
-                    "ridgeline.storage.postgres.schema",
-                    schema,
-                    "1 to 63 characters of a-z, 0-9 and _, not beginning with a digit");
-        }
-        return schema;
     }
 }

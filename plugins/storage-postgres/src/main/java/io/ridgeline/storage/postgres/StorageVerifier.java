@@ -4,6 +4,12 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.ProviderContext;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.VerificationReport;
+import io.ridgeline.storage.postgres.connection.ConnectionPool;
+import io.ridgeline.storage.postgres.connection.Database;
+import io.ridgeline.storage.postgres.connection.OwnerLock;
+import io.ridgeline.storage.postgres.schema.QuerySchema;
+import io.ridgeline.storage.postgres.schema.Schema;
+import io.ridgeline.storage.postgres.table.LogTable;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -28,7 +34,7 @@ final class StorageVerifier {
     }
 
     static VerificationReport verify(ProviderContext context) {
-        String schema = PostgresStorageProvider.schema(context.config());
+        String schema = ConnectionPool.schema(context.config());
         try (ConnectionPool connections = ConnectionPool.open(context.config())) {
             try {
                 connections.requireUsable();

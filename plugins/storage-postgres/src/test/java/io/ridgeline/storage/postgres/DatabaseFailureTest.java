@@ -17,6 +17,8 @@ import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StorageException.Kind;
 import io.ridgeline.spi.tck.TestEntries;
+import io.ridgeline.storage.postgres.connection.ConnectionPool;
+import io.ridgeline.storage.postgres.schema.Schema;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

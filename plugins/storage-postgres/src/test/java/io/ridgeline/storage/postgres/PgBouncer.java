@@ -14,13 +14,13 @@ import java.util.Map;
 import org.awaitility.Awaitility;
 
 /// A real PgBouncer in front of a [TestDatabase], with a pool for each mode.
-final class PgBouncer implements AutoCloseable {
+public final class PgBouncer implements AutoCloseable {
     private static final Path PROGRAM = Path.of("/usr/sbin/pgbouncer");
 
     private final int port = FreePorts.tcp();
     private final Process process;
 
-    PgBouncer(TestDatabase database, Path folder) throws IOException {
+    public PgBouncer(TestDatabase database, Path folder) throws IOException {
         assumeTrue(
                 Files.isExecutable(PROGRAM),
                 "PgBouncer is missing; .ci/prepare-postgres installs it");
@@ -57,7 +57,7 @@ final class PgBouncer implements AutoCloseable {
     }
 
     /// {@return the settings of a storage that connects through the pool with a mode}
-    Map<String, String> route(Map<String, String> settings, String mode) {
+    public Map<String, String> route(Map<String, String> settings, String mode) {
         return TestDatabase.with(
                 settings, "url", "jdbc:postgresql://127.0.0.1:%d/%s".formatted(port, mode));
     }

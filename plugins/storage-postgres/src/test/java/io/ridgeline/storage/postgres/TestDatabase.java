@@ -48,7 +48,7 @@ public final class TestDatabase implements AutoCloseable {
     }
 
     /// {@return a server that all tests of this process share}
-    static TestDatabase shared() {
+    public static TestDatabase shared() {
         return Shared.DATABASE;
     }
 
@@ -199,7 +199,7 @@ public final class TestDatabase implements AutoCloseable {
     /// {@return the settings of a storage in a new database}
     ///
     /// @param options those of `CREATE DATABASE`
-    Map<String, String> newDatabase(String options) throws SQLException {
+    public Map<String, String> newDatabase(String options) throws SQLException {
         Map<String, String> settings = newSettings();
         String name = settings.get("schema");
         execute(settings, "CREATE DATABASE %s TEMPLATE template0 %s".formatted(name, options));

@@ -15,7 +15,7 @@ import java.util.Map;
 import org.awaitility.Awaitility;
 
 /// Opens storages in a [TestDatabase].
-final class TestStorage {
+public final class TestStorage {
     private static final Path DATA_FOLDER = newFolder();
 
     private TestStorage() {}
@@ -33,7 +33,7 @@ final class TestStorage {
     }
 
     /// Syncs and confirms a log, and waits until its events are in the table `event`.
-    static void confirm(LogBucket bucket, PartitionLog log) {
+    public static void confirm(LogBucket bucket, PartitionLog log) {
         bucket.sync();
         log.confirm(log.state().last());
         Awaitility.await()
@@ -43,11 +43,11 @@ final class TestStorage {
                 .until(() -> !bucket.maintain());
     }
 
-    static EventStorage open(Map<String, String> settings) {
+    public static EventStorage open(Map<String, String> settings) {
         return new PostgresStorageProvider().create(context(settings));
     }
 
-    static ProviderContext context(Map<String, String> settings) {
+    public static ProviderContext context(Map<String, String> settings) {
         return context(settings, DATA_FOLDER);
     }
 

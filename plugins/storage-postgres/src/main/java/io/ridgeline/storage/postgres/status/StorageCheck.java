@@ -2,13 +2,13 @@ package io.ridgeline.storage.postgres.status;
 
 import io.quarkus.arc.lookup.LookupIfProperty;
 import io.quarkus.narayana.jta.QuarkusTransaction;
+import io.ridgeline.storage.postgres.connection.Database;
 import io.smallrye.health.api.Wellness;
 import jakarta.inject.Singleton;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.hibernate.Session;
-import org.postgresql.jdbc.PgConnection;
 
 /// Shows whether the database answers and takes writes, and which node uses the schema.
 @Singleton
@@ -34,19 +34,9 @@ final class StorageCheck implements HealthCheck {
     private static HealthCheckResponse describeInTime(HealthCheckResponseBuilder response) {
         return Owner.getEntityManager()
                 .unwrap(Session.class)
-                .doReturningWork(pooled -> {
-                    // The pool would reset a changed timeout to none at all.
-                    PgConnection connection = pooled.unwrap(PgConnection.class);
-                    int usual = connection.getNetworkTimeout();
-                    connection.setNetworkTimeout(Runnable::run, ANSWER_MILLIS_MAX);
-                    try {
-                        return describe(response);
-                    } finally {
-                        if (!connection.isClosed()) {
-                            connection.setNetworkTimeout(Runnable::run, usual);
-                        }
-                    }
-                });
+                .doReturningWork(
+                        Database.withNetworkTimeout(ANSWER_MILLIS_MAX, _ -> describe(response))
+                                ::run);
     }
 
     private static HealthCheckResponse describe(HealthCheckResponseBuilder response) {

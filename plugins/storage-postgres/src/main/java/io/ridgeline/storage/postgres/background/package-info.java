@@ -1,0 +1,5 @@
+/// The work outside of syncs: writing confirmed events, purging trimmed ones, and freeing space.
+@NullMarked
+package io.ridgeline.storage.postgres.background;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,344 @@
+package io.ridgeline.storage.postgres.table;
+
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.codec.MalformedDataException;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
+import io.ridgeline.storage.postgres.sql.Queries;
+import io.ridgeline.storage.postgres.sql.SqlBatch;
+import io.ridgeline.storage.postgres.sql.StoredText;
+import java.nio.ByteBuffer;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// The SQL that reads the log of a partition.
+public final class LogTable {
+    private static final String ROW =
+            "SELECT index, epoch, kind, checksum, encoded, next_sequence FROM entry ";
+
+    private LogTable() {}
+
+    /// A stored entry.
+    ///
+    /// @param checksum the checksum before any purge
+    /// @param encoded the entry as it was written, if it is not damaged
+    /// @param nextSequence the sequence after its events
+    public record Row(
+            long index, long epoch, int kind, int checksum, ByteBuffer encoded, long nextSequence) {
+
+        /// {@return the entry; null if it is damaged}
+        public @Nullable Entry entry() {
+            try {
+                Entry entry = Entry.decode(encoded.duplicate());
+                return matches(entry) && entry.lengthBytes() == encoded.remaining() ? entry : null;
+            } catch (MalformedDataException e) {
+                return null;
+            }
+        }
+
+        /// {@return whether an entry can be the one that was written}
+        public boolean matches(Entry entry) {
+            return entry.index() == index
+                    && entry.epoch() == epoch
+                    && entry.kind().code() == kind
+                    && entry.originalChecksum() == checksum;
+        }
+    }
+
+    /// {@return the current row, whose columns begin with those of an entry}
+    public static Row row(ResultSet rows) throws SQLException {
+        return new Row(
+                rows.getLong(1),
+                rows.getLong(2),
+                rows.getInt(3),
+                rows.getInt(4),
+                ByteBuffer.wrap(rows.getBytes(5)),
+                rows.getLong(6));
+    }
+
+    private static List<Row> rows(PreparedStatement statement) throws SQLException {
+        try (ResultSet rows = statement.executeQuery()) {
+            List<Row> found = new ArrayList<>();
+            while (rows.next()) {
+                found.add(row(rows));
+            }
+            return found;
+        }
+    }
+
+    public static Optional<Row> read(Connection connection, PartitionId partition, long index)
+            throws SQLException {
+        return read(connection, partition, new Long[] {index}, Direction.FORWARD).stream()
+                .findFirst();
+    }
+
+    /// {@return the entries at some indexes}
+    public static List<Row> read(
+            Connection connection, PartitionId partition, Long[] indexes, Direction direction)
+            throws SQLException {
+        String order = direction == Direction.FORWARD ? "" : " DESC";
+        try (PreparedStatement statement =
+                connection.prepareStatement(
+                        ROW + "WHERE partition = ? AND index = ANY (?) ORDER BY index" + order)) {
+            statement.setInt(1, partition.value());
+            statement.setArray(2, connection.createArrayOf("int8", indexes));
+            return rows(statement);
+        }
+    }
+
+    /// {@return some of the entries in a range of indexes, from its beginning or its end}
+    ///
+    /// @param withEvents whether to omit entries without events
+    public static List<Row> read(
+            Connection connection,
+            PartitionId partition,
+            long firstIndex,
+            long lastIndex,
+            Direction direction,
+            boolean withEvents,
+            int rowsMax)
+            throws SQLException {
+        String sql =
+                ROW
+                        + "WHERE partition = ? AND index BETWEEN ? AND ?"
+                        + (withEvents
+                                ? " AND kind IN (%d, %d)"
+                                        .formatted(
+                                                EntryKind.TRANSACTION.code(), EntryKind.TRIM.code())
+                                : "")
+                        + " ORDER BY index"
+                        + (direction == Direction.FORWARD ? "" : " DESC")
+                        + " LIMIT ?";
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            statement.setInt(1, partition.value());
+            statement.setLong(2, firstIndex);
+            statement.setLong(3, lastIndex);
+            statement.setInt(4, rowsMax);
+            return rows(statement);
+        }
+    }
+
+    /// {@return the first entries with some events, until they have a size}
+    public static List<Row> withSequences(
+            Connection connection, PartitionId partition, long[] sequences, int bytesMax)
+            throws SQLException {
+        return withSequences(connection, partition, sequences, Direction.FORWARD, bytesMax);
+    }
+
+    /// {@return the first entries in a direction with some events, until they have a size}
+    public static List<Row> withSequences(
+            Connection connection,
+            PartitionId partition,
+            long[] sequences,
+            Direction direction,
+            int bytesMax)
+            throws SQLException {
+        String order = direction == Direction.FORWARD ? "ASC" : "DESC";
+        try (PreparedStatement statement =
+                connection.prepareStatement(
+                        """
+                        SELECT index, epoch, kind, checksum, encoded, next_sequence FROM (
+                          SELECT e.*, sum(length(encoded)) OVER (ORDER BY e.index %1$s) - length(encoded) AS before
+                          FROM (SELECT DISTINCT (SELECT index FROM event WHERE partition = ? AND sequence = s)
+                                FROM unnest(?::bigint[]) AS s) AS wanted,
+                            LATERAL (SELECT * FROM entry WHERE partition = ? AND index = wanted.index LIMIT 1) AS e
+                        ) AS sized WHERE before < ? ORDER BY index %1$s
+                        """
+                                .formatted(order))) {
+            statement.setInt(1, partition.value());
+            statement.setObject(2, sequences);
+            statement.setInt(3, partition.value());
+            statement.setInt(4, Math.max(1, bytesMax));
+            return rows(statement);
+        }
+    }
+
+    /// {@return the last entry up to an index of each stream that has one}
+    public static List<Row> lastOfStreams(
+            Connection connection, PartitionId partition, List<StreamKey> streams, long lastIndex)
+            throws SQLException {
+        StoredText stored = StoredText.of(connection);
+        try (PreparedStatement statement =
+                connection.prepareStatement(
+                        """
+                        SELECT e.index, epoch, kind, checksum, encoded, next_sequence
+                        FROM unnest(?::text[], ?::text[]) AS wanted (stream, key),
+                          LATERAL (SELECT partition, index FROM event
+                                   WHERE stream = wanted.stream AND partition_key = wanted.key
+                                     AND partition + 0 = ? AND index <= ?
+                                   ORDER BY version DESC LIMIT 1) AS v,
+                          LATERAL (SELECT * FROM entry
+                                   WHERE partition = v.partition AND index = v.index LIMIT 1) AS e
+                        """)) {
+            statement.setObject(
+                    1,
+                    streams.stream()
+                            .map(each -> stored.name(each.stream()))
+                            .toArray(String[]::new));
+            statement.setObject(
+                    2,
+                    streams.stream()
+                            .map(each -> stored.name(each.partitionKey()))
+                            .toArray(String[]::new));
+            statement.setInt(3, partition.value());
+            statement.setLong(4, lastIndex);
+            return rows(statement);
+        }
+    }
+
+    /// Reads the last entry of a kind up to an index.
+    ///
+    /// @param kind one with an index of its own
+    public static List<Row> last(
+            Connection connection, PartitionId partition, EntryKind kind, long lastIndex)
+            throws SQLException {
+        try (PreparedStatement statement =
+                connection.prepareStatement(
+                        ROW
+                                + "WHERE partition = ? AND kind = "
+                                + kind.code()
+                                + " AND index <= ?"
+                                + " ORDER BY index DESC LIMIT 1")) {
+            statement.setInt(1, partition.value());
+            statement.setLong(2, lastIndex);
+            return rows(statement);
+        }
+    }
+
+    public static long epoch(Connection connection, PartitionId partition, long index)
+            throws SQLException {
+        return Queries.number(
+                connection,
+                -1,
+                "SELECT epoch FROM entry WHERE partition = ? AND index = ?",
+                partition.value(),
+                index);
+    }
+
+    /// {@return the sequence after the events up to an index; 0 if there is no such entry}
+    public static long nextSequence(Connection connection, PartitionId partition, long index)
+            throws SQLException {
+        return Queries.number(
+                connection,
+                0,
+                "SELECT next_sequence FROM entry WHERE partition = ? AND index = ?",
+                partition.value(),
+                index);
+    }
+
+    /// {@return the index of the entry with the next event from a sequence on, in a direction; −1
+    /// if there is none}
+    public static long indexOfSequence(
+            Connection connection, PartitionId partition, long sequence, Direction direction)
+            throws SQLException {
+        return Queries.number(
+                connection,
+                -1,
+                direction == Direction.FORWARD
+                        ? "SELECT index FROM event WHERE partition = ? AND sequence >= ?"
+                                + " ORDER BY sequence LIMIT 1"
+                        : "SELECT index FROM event WHERE partition = ? AND sequence <= ?"
+                                + " ORDER BY sequence DESC LIMIT 1",
+                partition.value(),
+                sequence);
+    }
+
+    public static long lastVersion(Connection connection, PartitionId partition, StreamKey stream)
+            throws SQLException {
+        StoredText stored = StoredText.of(connection);
+        return Queries.number(
+                connection,
+                -1,
+                "SELECT version FROM event WHERE stream = ? AND partition_key = ? AND partition = ?"
+                        + " ORDER BY version DESC LIMIT 1",
+                stored.name(stream.stream()),
+                stored.name(stream.partitionKey()),
+                partition.value());
+    }
+
+    /// The position of an event of a stream.
+    public record StreamPlace(long version, long index, long sequence) {}
+
+    /// {@return the next events of a stream from a version on}
+    public static List<StreamPlace> stream(
+            Connection connection,
+            PartitionId partition,
+            StreamKey stream,
+            long version,
+            Direction direction,
+            int rowsMax)
+            throws SQLException {
+        StoredText stored = StoredText.of(connection);
+        String sql =
+                "SELECT version, index, sequence FROM event WHERE stream = ? AND partition_key = ?"
+                        + (direction == Direction.FORWARD
+                                ? " AND version >= ? AND partition = ? ORDER BY version"
+                                : " AND version <= ? AND partition = ? ORDER BY version DESC")
+                        + " LIMIT ?";
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            statement.setString(1, stored.name(stream.stream()));
+            statement.setString(2, stored.name(stream.partitionKey()));
+            statement.setLong(3, version);
+            statement.setInt(4, partition.value());
+            statement.setInt(5, rowsMax);
+            try (ResultSet rows = statement.executeQuery()) {
+                List<StreamPlace> found = new ArrayList<>();
+                while (rows.next()) {
+                    found.add(new StreamPlace(rows.getLong(1), rows.getLong(2), rows.getLong(3)));
+                }
+                return found;
+            }
+        }
+    }
+
+    /// {@return the index of the entry with an event; −1 if there is none}
+    ///
+    /// @param partitionKey null for any key
+    public static long indexOfEvent(
+            Connection connection,
+            PartitionId partition,
+            @Nullable String partitionKey,
+            UUID id,
+            long lastIndex)
+            throws SQLException {
+        StoredText stored = StoredText.of(connection);
+        String sql = "SELECT index FROM event WHERE id = ? AND partition = ? AND index <= ?";
+        return partitionKey == null
+                ? Queries.number(connection, -1, sql + " LIMIT 1", id, partition.value(), lastIndex)
+                : Queries.number(
+                        connection,
+                        -1,
+                        sql + " AND partition_key = ?",
+                        id,
+                        partition.value(),
+                        lastIndex,
+                        stored.name(partitionKey));
+    }
+
+    /// Replaces a damaged or purged entry.
+    public static void replace(SqlBatch batch, Entry entry) {
+        batch.add(
+                "UPDATE entry SET kind = ?, checksum = ?, encoded = ? WHERE partition = ? AND index = ?",
+                entry.kind().code(),
+                entry.originalChecksum(),
+                bytes(entry),
+                entry.partition().value(),
+                entry.index());
+    }
+
+    public static byte[] bytes(Entry entry) {
+        ByteBuffer encoded = entry.encoded();
+        byte[] bytes = new byte[encoded.remaining()];
+        encoded.get(bytes);
+        return bytes;
+    }
+}
