@@ -50,7 +50,6 @@
     <module>deployment</module>
     <module>console</module>
     <module>server</module>
-    <module>simulation</module>
     <module>benchmarks</module>
     <module>integration-tests</module>
   </modules>
@@ -581,6 +580,18 @@
       </activation>
       <modules>
         <module>dist</module>
+      </modules>
+    </profile>
+    <!-- The simulator needs a jar with test classes, which -Dquick does not build. -->
+    <profile>
+      <id>simulation</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <modules>
+        <module>simulation</module>
       </modules>
     </profile>
     <!-- The adapters need large downloads, and are no part of a node. -Dquick leaves them out. -->

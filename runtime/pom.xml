@@ -109,6 +109,14 @@
       <artifactId>ridgeline-storage-file</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Contains SimulatedDisk. -->
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-storage-file</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-quorum-majority</artifactId>

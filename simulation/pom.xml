@@ -25,6 +25,13 @@
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-storage-file</artifactId>
     </dependency>
+    <!-- Contains SimulatedDisk. -->
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-storage-file</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+    </dependency>
     <dependency>
       <groupId>io.github.java-diff-utils</groupId>
       <artifactId>java-diff-utils</artifactId>

@@ -1,5 +1,5 @@
-/// The storage's access to the disk: an interface with a real and a simulated implementation, and
-/// small files that survive power cuts.
+/// The storage's access to the disk: an interface, which tests simulate, its real implementation,
+/// and small files that survive power cuts.
 @NullMarked
 package io.ridgeline.storage.file.disk;
 
