@@ -2,7 +2,9 @@ package io.ridgeline.admin.syntax;
 
 import java.io.File;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -17,107 +19,91 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /// The model is built without annotations, which would need reflection in the native executable,
 /// and would slow down every start of a node.
 public final class ServerSyntax {
-    /// @param label names the value; empty for a flag
-    private record Option(String name, String label, String purpose) {}
-
-    private static final Option JSON =
-            new Option("--json", "", "print results and errors as JSON, one object per line");
-
     private static final ServerSyntax NODE =
             new ServerSyntax(
                     "",
-                    "",
-                    new Option("--data", "DIR", "data folder (./data)"),
-                    new Option("--host", "A", "address to listen on (127.0.0.1)"),
-                    new Option("--port", "N", "gRPC, for clients (8080; 0: any free port)"),
-                    new Option(
-                            "--management-port",
-                            "N",
-                            "console, health and metrics (9000; 0: any free port)"),
-                    new Option("--node", "NAME", "name of the node (n1)"),
-                    new Option(
-                            "--config", "FILE", "configuration file (conf/ridgeline.properties)"),
-                    new Option("-D", "key=value", "set any key; `config show` lists them"),
-                    new Option("--dry-run", "", "storage repair: change nothing, only report"),
-                    new Option(
-                            "--partitions",
-                            "N,N,…|all",
-                            "storage repair: restore their votes; first read \"Damaged data\"\nin docs/operating/repair.md"),
-                    JSON);
+                    """
+                    --data DIR              data folder (./data)
+                    --host A                address to listen on (127.0.0.1)
+                    --port N                gRPC, for clients (8080; 0: any free port)
+                    --management-port N     console, health and metrics (9000; 0: any free port)
+                    --node NAME             name of the node (n1)
+                    --config FILE           configuration file (conf/ridgeline.properties)
+                    -Dkey=value             set any key; `config show` lists them
+                    --dry-run               storage repair: change nothing, only report
+                    --partitions N,N,…|all  storage repair: restore their votes; first read "Damaged data"
+                                            in docs/operating/repair.md
+                    --json                  print results and errors as JSON, one object per line
+                    """);
 
     private static final ServerSyntax CLUSTER =
             new ServerSyntax(
                     "cluster",
-                    "",
-                    new Option(
-                            "--nodes",
-                            "N=HOST,…",
-                            "init, add: the nodes, as in n1=db1.example.org,n2=db2.example.org.\nHOST:PORT uses four ports from PORT on; HOST/ZONE names a zone"),
-                    new Option(
-                            "--ca-cert",
-                            "FILE",
-                            "init: your own authority instead of a new one, in PEM, with its issuers"),
-                    new Option("--ca-key", "FILE", "its private key, in PEM, which is not copied"),
-                    new Option("-D", "key=value", "init: set a key on all nodes"),
-                    JSON);
+                    """
+                    --nodes N=HOST,…  init, add: the nodes, as in n1=db1.example.org,n2=db2.example.org.
+                                      HOST:PORT uses four ports from PORT on; HOST/ZONE names a zone
+                    --ca-cert FILE    init: your own authority instead of a new one, in PEM, with its issuers
+                    --ca-key FILE     its private key, in PEM, which is not copied
+                    -Dkey=value       init: set a key on all nodes
+                    --json            print JSON
+                    """);
 
     private static final ServerSyntax USER =
             new ServerSyntax(
                     "user",
                     """
-
+                    --role R,…       reader, writer (also reads), trimmer (also writes, and deletes
+                                     events), operator or admin; without a role, the user sees only the
+                                     status and the metrics of nodes
+                    --streams P,…    limits the user to streams that begin with one of these prefixes
+                    --config FILE    configuration file (conf/ridgeline.properties), which can name the
+                                     file with the users (ridgeline.auth.users)
+                    -Dkey=value      set any key
+                    --json           print JSON
 
                     With --server, the user is added to all nodes of a running cluster instead. Manage those
-                    with 'ridgeline user list', 'user rotate' and 'user remove', which have their own --help.\
-                    """,
-                    new Option(
-                            "--role",
-                            "R,…",
-                            "reader, writer (also reads), trimmer (also writes, and deletes\nevents), operator or admin; without a role, the user sees only the\nstatus and the metrics of nodes"),
-                    new Option(
-                            "--streams",
-                            "P,…",
-                            "limits the user to streams that begin with one of these prefixes"),
-                    new Option(
-                            "--config",
-                            "FILE",
-                            "configuration file (conf/ridgeline.properties), which can name the\nfile with the users (ridgeline.auth.users)"),
-                    new Option("-D", "key=value", "set any key"),
-                    JSON);
+                    with 'ridgeline user list', 'user rotate' and 'user remove', which have their own --help.
+                    """);
 
     private static final ServerSyntax DEV =
             new ServerSyntax(
                     "dev",
-                    "",
-                    new Option("--nodes", "N", "number of nodes, 1 to 7 (3)"),
-                    new Option(
-                            "--data",
-                            "DIR",
-                            "folder of the cluster (./cluster); an existing one is resumed"),
-                    new Option(
-                            "--base-port",
-                            "N",
-                            "first port (8080; 0: any free ports). Node i uses\nN + 10 i (clients), + 1 (health and metrics), + 2 (other nodes)"),
-                    new Option(
-                            "--tls",
-                            "",
-                            "encrypt the connections of clients, also at later starts;\nclients need the file tls/ca.pem in the folder"),
-                    new Option(
-                            "-D", "key=value", "set any key for all nodes, also for later starts"),
-                    JSON);
-
-    private static final int OPTION_WIDTH = 26;
+                    """
+                    --nodes N               number of nodes, 1 to 7 (3)
+                    --data DIR              folder of the cluster (./cluster); an existing one is resumed
+                    --base-port N           first port (8080; 0: any free ports). Node i uses
+                                            N + 10 i (clients), + 1 (health and metrics), + 2 (other nodes)
+                    --tls                   encrypt the connections of clients, also at later starts;
+                                            clients need the file tls/ca.pem in the folder
+                    -Dkey=value             set any key for all nodes, also for later starts
+                    --json                  print JSON, one object per line
+                    """);
 
     /// The first word of the commands; empty for those of a node, which have several.
     private final String word;
 
-    private final String footer;
-    private final List<Option> options;
+    /// The help for the options. Each line that begins with a hyphen defines one.
+    private final String options;
 
-    private ServerSyntax(String word, String footer, Option... options) {
+    /// The label of each option's value; empty for a flag.
+    private final Map<String, String> labels = new LinkedHashMap<>();
+
+    private ServerSyntax(String word, String options) {
         this.word = word;
-        this.footer = footer;
-        this.options = List.of(options);
+        this.options = options;
+        for (String line : options.split("\n", -1)) {
+            String[] words = line.split(" ", 3);
+            if (line.startsWith("-D")) {
+                labels.put("-D", "key=value");
+            } else if (line.startsWith("--")) {
+                labels.put(words[0], words[1]);
+            }
+        }
+    }
+
+    /// {@return whether a word is the name of an option with a value}
+    public boolean takesValue(String name) {
+        return !labels.getOrDefault(name, "").isEmpty();
     }
 
     /// {@return the syntax of the arguments that begin with a word}
@@ -183,23 +169,18 @@ public final class ServerSyntax {
     }
 
     private void addOptions(CommandSpec model, BiConsumer<String, String> given) {
-        for (Option option : options) {
-            if (model.findOption(option.name) == null) {
-                OptionSpec.Builder spec =
-                        OptionSpec.builder(option.name).setter(new Receiver(option.name, given));
-                if (option.label.isEmpty()) {
-                    spec.arity("0").type(boolean.class);
-                } else {
-                    // The type only tells the completion to offer files.
-                    boolean isPath = option.label.equals("FILE") || option.label.equals("DIR");
-                    spec.arity("1")
-                            .paramLabel(option.label)
-                            .type(isPath ? File.class : String.class)
-                            .converters(text -> text);
-                }
-                model.addOption(spec.build());
+        labels.forEach((name, label) -> {
+            OptionSpec.Builder option = OptionSpec.builder(name).setter(new Receiver(name, given));
+            if (!label.isEmpty()) {
+                // The type only tells the completion to offer files.
+                boolean isPath = label.equals("FILE") || label.equals("DIR");
+                option.paramLabel(label).type(isPath ? File.class : String.class);
+                option.converters(text -> text);
             }
-        }
+            if (model.findOption(name) == null) {
+                model.addOption(option.arity(label.isEmpty() ? "0" : "1").build());
+            }
+        });
     }
 
     private record Receiver(String name, BiConsumer<String, String> given) implements ISetter {
@@ -237,15 +218,10 @@ public final class ServerSyntax {
                                             + other.word
                                             + " --help"));
         }
-        StringBuilder page = new StringBuilder("usage: " + String.join("\n       ", lines) + "\n");
-        for (Option option : options) {
-            String form = "  " + option.name + (option.name.equals("-D") ? "" : " ") + option.label;
-            page.append('\n')
-                    .append(form)
-                    .repeat(' ', OPTION_WIDTH - form.length())
-                    .append(option.purpose.replace("\n", "\n" + " ".repeat(OPTION_WIDTH)));
-        }
-        return page + footer;
+        return "usage: "
+                + String.join("\n       ", lines)
+                + "\n\n"
+                + options.indent(2).replace("\n  \n", "\n\n").stripTrailing();
     }
 
     private static String synopsis(ServerCommand command) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
@@ -21,6 +22,33 @@ public record Arguments(ServerCommand command, List<Map.Entry<String, String>> g
     ///
     /// @throws ParameterException if they do not fit the syntax
     public static Arguments parse(String... arguments) {
+        Arguments start = plainStart(arguments);
+        return start == null ? parseAny(arguments) : start;
+    }
+
+    /// Recognizes the usual start of a node without picocli. Its classes are too old for the JVM's
+    /// cache, and loading them would add 80 ms of CPU time to every start.
+    private static @Nullable Arguments plainStart(String... arguments) {
+        if (arguments.length == 0 || !arguments[0].equals("start")) {
+            return null;
+        }
+        List<Map.Entry<String, String>> given = new ArrayList<>();
+        for (int i = 1; i < arguments.length; i++) {
+            String word = arguments[i];
+            if (word.equals("--json")) {
+                given.add(Map.entry(word, "true"));
+            } else if (word.startsWith("-D") && word.indexOf('=') > 2) {
+                given.add(Map.entry("-D", word.substring(2)));
+            } else if (ServerSyntax.of("start").takesValue(word) && ++i < arguments.length) {
+                given.add(Map.entry(word, arguments[i]));
+            } else {
+                return null;
+            }
+        }
+        return new Arguments(ServerCommand.START, given);
+    }
+
+    static Arguments parseAny(String... arguments) {
         List<Map.Entry<String, String>> given = new ArrayList<>();
         // All values are text. Otherwise, picocli looks for JDBC and other types by reflection.
         System.setProperty(SKIPPED_CONVERTERS, ".*");

@@ -37,6 +37,9 @@ class ArgumentsTest {
     void optionsMayStandAnywhereAndHaveAnyValue(String line, ServerCommand command, String given) {
         assertThat(parse(line).command()).isEqualTo(command);
         assertThat(parse(line).given()).hasToString(given);
+        assertThat(parse(line))
+                .as("with and without picocli")
+                .isEqualTo(Arguments.parseAny(line.split(" ", -1)));
     }
 
     @Test
