@@ -22,7 +22,7 @@ final class CompletionCommand extends Subcommand {
         ServerSyntax.addAll(all.getCommandSpec());
         String script = AutoComplete.bash("ridgeline", all);
         if (common.json) {
-            terminal().json(new JsonFields().put("script", script));
+            printJson(new JsonFields().put("script", script));
         } else {
             script.lines().forEach(terminal()::line);
         }

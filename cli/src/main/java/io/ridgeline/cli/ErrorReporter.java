@@ -1,10 +1,10 @@
 package io.ridgeline.cli;
 
 import io.ridgeline.admin.OperationException;
+import io.ridgeline.admin.SystemErrors;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.ServerOptions;
 import io.ridgeline.cli.output.StandardOutput;
-import io.ridgeline.cli.output.SystemErrors;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.cli.output.TerminalText;
 import io.ridgeline.cli.output.UserError;

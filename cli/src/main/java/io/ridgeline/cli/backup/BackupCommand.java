@@ -1,5 +1,6 @@
 package io.ridgeline.cli.backup;
 
+import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.CommonOptions;
 import io.ridgeline.cli.command.ConsentOption;
 import io.ridgeline.cli.command.ServerOptions;
@@ -8,7 +9,6 @@ import io.ridgeline.cli.output.Progress;
 import io.ridgeline.cli.output.Table;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -27,8 +27,8 @@ import picocli.CommandLine.Mixin;
 public final class BackupCommand {
     @Mixin CommonOptions common = new CommonOptions();
 
-    private static Map<String, Object> fields(Backup backup) {
-        Map<String, Object> fields = new LinkedHashMap<>();
+    private static JsonFields fields(Backup backup) {
+        JsonFields fields = new JsonFields();
         fields.put("backup", backup.number());
         fields.put("time", backup.time());
         fields.put("cluster", backup.cluster());
@@ -60,7 +60,7 @@ public final class BackupCommand {
             progress.close();
             Backup backup = result.backup();
             if (common.json) {
-                Map<String, Object> fields = fields(backup);
+                JsonFields fields = fields(backup);
                 fields.put("copiedEvents", counted());
                 fields.put("silentNodes", result.silentNodes());
                 fields.putAll(
@@ -68,20 +68,18 @@ public final class BackupCommand {
                 printJson(fields);
                 return;
             }
-            terminal()
-                    .line(
-                            "backup %d of %s is complete: %,d events, of which %,d are new (%,d bytes)"
-                                    .formatted(
-                                            backup.number(),
-                                            backup.time(),
-                                            backup.events(),
-                                            backup.addedEvents(),
-                                            backup.addedBytes()));
+            printLine(
+                    "backup %d of %s is complete: %,d events, of which %,d are new (%,d bytes)"
+                            .formatted(
+                                    backup.number(),
+                                    backup.time(),
+                                    backup.events(),
+                                    backup.addedEvents(),
+                                    backup.addedBytes()));
             if (!result.silentNodes().isEmpty()) {
-                terminal()
-                        .line(
-                                "It has all events, but no time marks from %s; see 'ridgeline status'."
-                                        .formatted(String.join(", ", result.silentNodes())));
+                printLine(
+                        "It has all events, but no time marks from %s; see 'ridgeline status'."
+                                .formatted(String.join(", ", result.silentNodes())));
             }
         }
     }
@@ -111,12 +109,9 @@ public final class BackupCommand {
             // Reports a damaged manifest after the backups before it.
             Backup newest = chain.newest();
             if (!common.json) {
-                terminal()
-                        .line(
-                                "cluster %s, %d founding partitions"
-                                        .formatted(
-                                                newest.cluster(),
-                                                newest.lineage().founding().size()));
+                printLine(
+                        "cluster %s, %d founding partitions"
+                                .formatted(newest.cluster(), newest.lineage().founding().size()));
             }
         }
     }
@@ -150,19 +145,18 @@ public final class BackupCommand {
             consent.require(tally, terminal());
             Backup newest = chain.newest();
             if (common.json) {
-                Map<String, Object> fields = fields(newest);
+                JsonFields fields = fields(newest);
                 fields.put("intact", true);
                 fields.putAll(tally.fields());
                 printJson(fields);
             } else {
-                terminal()
-                        .line(
-                                "all %sbackups are intact; the newest is backup %d of %s, with %,d events"
-                                        .formatted(
-                                                tally.isComplete() ? "" : "complete ",
-                                                newest.number(),
-                                                newest.time(),
-                                                newest.events()));
+                printLine(
+                        "all %sbackups are intact; the newest is backup %d of %s, with %,d events"
+                                .formatted(
+                                        tally.isComplete() ? "" : "complete ",
+                                        newest.number(),
+                                        newest.time(),
+                                        newest.events()));
             }
         }
     }

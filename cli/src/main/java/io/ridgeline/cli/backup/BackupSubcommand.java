@@ -1,6 +1,5 @@
 package io.ridgeline.cli.backup;
 
-import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.Subcommand;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.cli.output.UserError;
@@ -45,9 +44,5 @@ abstract class BackupSubcommand extends Subcommand {
 
     final long counted() {
         return events.get();
-    }
-
-    final void printJson(Map<String, Object> fields) {
-        terminal().json(JsonFields.of(fields));
     }
 }

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.backup;
 
+import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.ConsentOption;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.ServerOptions;
@@ -9,9 +10,7 @@ import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +124,7 @@ public final class RestoreCommand extends BackupSubcommand {
 
     private void print(RestorePlan plan, CommandTally tally, IncompleteTransactions cut) {
         if (common.json) {
-            Map<String, Object> fields = new LinkedHashMap<>();
+            JsonFields fields = new JsonFields();
             fields.put("restored", !dryRun);
             fields.put("backup", plan.backup().number());
             fields.put("events", tally.done());
@@ -135,15 +134,14 @@ public final class RestoreCommand extends BackupSubcommand {
             fields.putAll(tally.fields());
             printJson(fields);
         } else {
-            terminal()
-                    .line(
-                            "%s %,d of the %,d events in backup %d"
-                                    .formatted(
-                                            dryRun ? "would restore" : "restored",
-                                            tally.done(),
-                                            plan.backup().events(),
-                                            plan.backup().number()));
-            terminal().line("checkpoints remain valid up to " + plan.position());
+            printLine(
+                    "%s %,d of the %,d events in backup %d"
+                            .formatted(
+                                    dryRun ? "would restore" : "restored",
+                                    tally.done(),
+                                    plan.backup().events(),
+                                    plan.backup().number()));
+            printLine("checkpoints remain valid up to " + plan.position());
             cut.print(terminal());
         }
     }

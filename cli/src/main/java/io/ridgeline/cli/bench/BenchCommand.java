@@ -171,20 +171,18 @@ public final class BenchCommand extends ClientCommand {
     @Override
     public Integer call() throws InterruptedException, IOException {
         requireMatchingOptions();
-        require(callers > 0 && callers <= 100_000, "--callers must be a number from 1 to 100000");
-        require(size >= 0 && size <= 1 << 20, "--size must be a number from 0 to 1048576");
+        requireRange("--callers", callers, 1, 100_000);
+        requireRange("--size", size, 0, 1 << 20);
         require(seconds > 0 && seconds <= 86_400, "--seconds must be above 0 and at most a day");
         double warmUpSeconds = warmUp == null ? Math.min(WARM_UP_SECONDS, seconds) : warmUp;
         require(
                 warmUpSeconds >= 0 && warmUpSeconds <= 3_600,
                 "--warm-up must be at least 0 and at most an hour");
-        require(
-                streams > 0 && streams <= 10_000_000,
-                "--streams must be a number from 1 to 10000000");
-        require(batch > 0 && batch <= 1_000, "--batch must be a number from 1 to 1000");
-        require(events > 0 && events <= 100_000, "--events must be a number from 1 to 100000");
+        requireRange("--streams", streams, 1, 10_000_000);
+        requireRange("--batch", batch, 1, 1_000);
+        requireRange("--events", events, 1, 100_000);
         if (rate != null) {
-            require(rate > 0 && rate <= 1_000_000, "--rate must be a number from 1 to 1000000");
+            requireRange("--rate", rate, 1, 1_000_000);
             require(
                     what == What.append || what == What.bulk || what == What.mixed,
                     "--rate works with append, bulk and mixed only");
@@ -242,12 +240,8 @@ public final class BenchCommand extends ClientCommand {
                 what == What.commands || !hasAny("--postgres", "--rounds"),
                 "--postgres and --rounds work with commands only");
         require(what != What.mixed || rate != null, "mixed needs --rate");
-        require(
-                reads == null || (reads >= 0 && reads <= 1_000_000),
-                "--reads must be a number from 0 to 1000000");
-        require(
-                subscribers >= 0 && subscribers <= 1_000,
-                "--subscribers must be a number from 0 to 1000");
+        requireRange("--reads", reads == null ? 0 : reads, 0, 1_000_000);
+        requireRange("--subscribers", subscribers, 0, 1_000);
     }
 
     private CommandsBench.Settings commandSettings() {
@@ -261,7 +255,7 @@ public final class BenchCommand extends ClientCommand {
                 streamCount >= counts.getLast(),
                 "--streams must be at least %d, since each caller has streams of its own"
                         .formatted(counts.getLast()));
-        require(rounds > 0 && rounds <= 1_000, "--rounds must be a number from 1 to 1000");
+        requireRange("--rounds", rounds, 1, 1_000);
         return new CommandsBench.Settings(
                 counts,
                 streamCount,
@@ -284,7 +278,7 @@ public final class BenchCommand extends ClientCommand {
                                 "the database of --postgres");
         List<CommandsRow> rows = new CommandsBench(settings).measure(client, database);
         if (common.json) {
-            rows.forEach(row -> printFields(row.fields(), terminal));
+            rows.forEach(row -> terminal.json(JsonFields.of(row.fields())));
         } else {
             CommandsBenchTable.print(rows, terminal);
         }
@@ -314,19 +308,15 @@ public final class BenchCommand extends ClientCommand {
                         .measure(victim);
         Files.writeString(file, BenchReport.html(results));
         if (common.json) {
-            printFields(results, terminal);
+            terminal.json(JsonFields.of(results));
         } else {
             terminal.line("wrote " + file);
         }
     }
 
-    private static void printFields(Map<String, Object> fields, Terminal terminal) {
-        terminal.json(JsonFields.of(fields));
-    }
-
     private void printMixed(List<BenchResult> results, Terminal terminal) {
         if (common.json) {
-            results.forEach(result -> printFields(result.operationFields(), terminal));
+            results.forEach(result -> terminal.json(JsonFields.of(result.operationFields())));
             return;
         }
         Style style = terminal.outStyle();
@@ -373,6 +363,12 @@ public final class BenchCommand extends ClientCommand {
         };
     }
 
+    private void requireRange(String option, int value, int min, int max) {
+        require(
+                value >= min && value <= max,
+                option + " must be a number from " + min + " to " + max);
+    }
+
     private void require(boolean holds, String message) {
         if (!holds) {
             throw usage(message);
@@ -395,7 +391,7 @@ public final class BenchCommand extends ClientCommand {
             numbers.put("firstMaxMicros", first.maxMicros());
             numbers.put("firstErrors", first.errors());
         }
-        printFields(numbers, terminal);
+        terminal.json(JsonFields.of(numbers));
     }
 
     private void print(List<BenchResult> results, Terminal terminal) {

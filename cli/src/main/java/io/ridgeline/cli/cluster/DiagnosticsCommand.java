@@ -1,12 +1,12 @@
 package io.ridgeline.cli.cluster;
 
 import com.google.protobuf.Message;
+import io.ridgeline.admin.SystemErrors;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.cli.command.ConsentOption;
 import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.output.CommandTally;
-import io.ridgeline.cli.output.SystemErrors;
 import io.ridgeline.cli.output.Units;
 import io.ridgeline.client.Monitoring;
 import io.ridgeline.client.RidgelineClient;
@@ -78,17 +78,13 @@ public final class DiagnosticsCommand extends MonitoringCommand {
                                                 1, each.getKey() + ": " + each.getValue()))
                                 .toList());
         if (common.json) {
-            terminal()
-                    .json(
-                            new JsonFields()
-                                    .put("file", output)
-                                    .put("nodes", nodes)
-                                    .putAll(tally.fields()));
+            printJson(
+                    new JsonFields()
+                            .put("file", output)
+                            .put("nodes", nodes)
+                            .putAll(tally.fields()));
         } else {
-            terminal()
-                    .line(
-                            "wrote %s with the state of %s"
-                                    .formatted(output, String.join(", ", nodes)));
+            printLine("wrote %s with the state of %s".formatted(output, String.join(", ", nodes)));
         }
         terminal().flush();
         consent.require(tally, terminal());

@@ -43,33 +43,29 @@ public final class HealthCommand extends MonitoringCommand {
                         .toList();
         findings.forEach(this::printFinding);
         if (findings.isEmpty()) {
-            terminal()
-                    .line(
-                            answers.failures().isEmpty()
-                                    ? terminal().outStyle().good("no problems found")
-                                    : "these nodes do not answer, so check their processes, disks and addresses: "
-                                            + String.join(", ", answers.failures().keySet()));
+            printLine(
+                    answers.failures().isEmpty()
+                            ? terminal().outStyle().good("no problems found")
+                            : "these nodes do not answer, so check their processes, disks and addresses: "
+                                    + String.join(", ", answers.failures().keySet()));
         }
-        terminal().line("");
+        printLine("");
         terminal().print(overview(nodes));
-        terminal().line("");
+        printLine("");
         terminal().print(latencies(nodes));
     }
 
     private void printFinding(HealthFinding finding) {
         Style style = terminal().outStyle();
         String title = finding.getCode() + " on " + finding.getNode();
-        terminal()
-                .line(
-                        (finding.getCritical() ? style.bad(title) : style.warning(title))
-                                + (finding.getPartitionsCount() == 0
-                                        ? ""
-                                        : ", "
-                                                + PartitionNumbers.format(
-                                                        finding.getPartitionsList()))
-                                + ": "
-                                + finding.getMessage());
-        terminal().line("  " + finding.getNextStep());
+        printLine(
+                (finding.getCritical() ? style.bad(title) : style.warning(title))
+                        + (finding.getPartitionsCount() == 0
+                                ? ""
+                                : ", " + PartitionNumbers.format(finding.getPartitionsList()))
+                        + ": "
+                        + finding.getMessage());
+        printLine("  " + finding.getNextStep());
     }
 
     private static Table overview(List<NodeDetails> nodes) {

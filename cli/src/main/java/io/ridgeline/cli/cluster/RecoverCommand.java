@@ -77,8 +77,7 @@ final class RecoverCommand extends PartitionSubcommand {
                         String.join(" ", step.missingNodes()));
             }
             terminal().print(table);
-            recovery.problems()
-                    .forEach(line -> terminal().line(style.bad("not possible: ") + line));
+            recovery.problems().forEach(line -> printLine(style.bad("not possible: ") + line));
         }
         if (dryRun) {
             print(

@@ -2,7 +2,7 @@ package io.ridgeline.cli.cluster;
 
 import io.ridgeline.admin.PartitionNumbers;
 import io.ridgeline.admin.json.ClientJson;
-import io.ridgeline.cli.command.ClientCommand;
+import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Table;
 import io.ridgeline.cli.output.Terminal;
@@ -25,29 +25,27 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = "Print the state of a node, and of the cluster as it sees it.")
-public final class StatusCommand extends ClientCommand {
+public final class StatusCommand extends MonitoringCommand {
 
     @Option(names = "--watch", description = "Update the output every second until stopped.")
     boolean watch;
 
     @Override
-    public Integer call() {
+    protected void run(RidgelineClient client) {
         Terminal terminal = terminal();
-        try (RidgelineClient client = connect()) {
-            NodeStatus status = client.status();
-            print(status, findings(client, status), terminal);
-            while (watch && !Thread.currentThread().isInterrupted()) {
-                terminal.flush();
-                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
-                status = client.status();
-                List<ClusterHealth.Finding> findings = findings(client, status);
-                if (terminal.outIsTerminal() && !common.json) {
-                    terminal.clearScreen();
-                }
-                print(status, findings, terminal);
+
+        NodeStatus status = client.status();
+        print(status, findings(client, status), terminal);
+        while (watch && !Thread.currentThread().isInterrupted()) {
+            terminal.flush();
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+            status = client.status();
+            List<ClusterHealth.Finding> findings = findings(client, status);
+            if (terminal.outIsTerminal() && !common.json) {
+                terminal.clearScreen();
             }
+            print(status, findings, terminal);
         }
-        return 0;
     }
 
     private static List<ClusterHealth.Finding> findings(RidgelineClient client, NodeStatus status) {
@@ -101,7 +99,7 @@ public final class StatusCommand extends ClientCommand {
                     member.node(),
                     member.state(),
                     member.startedAt().map(StatusCommand::age).orElse("-"),
-                    member.clientAddress().isEmpty() ? "-" : member.clientAddress(),
+                    member.clientAddress(),
                     member.protocol().map(StatusCommand::protocol).orElse("-"));
         }
         terminal.print(members);
@@ -120,7 +118,7 @@ public final class StatusCommand extends ClientCommand {
             events += partition.watermark() + 1;
             partitions.row(
                     Integer.toUnsignedString(partition.partition()),
-                    partition.coordinator().isEmpty() ? "-" : partition.coordinator(),
+                    partition.coordinator(),
                     partition.epoch(),
                     "%,d".formatted(partition.watermark() + 1),
                     partition.unconfirmedEntries(),

@@ -5,6 +5,7 @@ import io.ridgeline.admin.Upgrade;
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.command.CommandGroup;
+import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Table;
 import io.ridgeline.cli.output.Terminal;
@@ -29,30 +30,23 @@ public final class UpgradeCommand extends CommandGroup {
             name = "status",
             description =
                     "Print the versions that nodes support and logs use, and what blocks an upgrade.")
-    static final class Status extends ClientCommand {
+    static final class Status extends MonitoringCommand {
 
         @Override
-        public Integer call() {
+        protected void run(RidgelineClient client) {
             Terminal terminal = terminal();
-            try (RidgelineClient client = connect()) {
-                UpgradeStatus status = client.operations().upgradeStatus();
-                if (common.json) {
-                    terminal.json(ClientJson.of(status));
-                } else {
-                    print(status, terminal);
-                }
+            UpgradeStatus status = client.operations().upgradeStatus();
+            if (common.json) {
+                terminal.json(ClientJson.of(status));
+                return;
             }
-            return 0;
-        }
-
-        private static void print(UpgradeStatus status, Terminal terminal) {
             Style style = terminal.outStyle();
             Table nodes = new Table("node", "state", "release", "supports");
             for (UpgradeStatus.Node node : status.nodes()) {
                 nodes.row(
                         node.member().node(),
                         node.member().state(),
-                        node.release().isEmpty() ? "-" : node.release(),
+                        node.release(),
                         node.member().protocol().map(Status::range).orElse("-"));
             }
             terminal.print(nodes);
@@ -144,8 +138,8 @@ public final class UpgradeCommand extends CommandGroup {
             if (common.json || problems.isEmpty()) {
                 print(success, result.describe(), result.toJson());
             } else {
-                problems.forEach(each ->
-                        terminal().line(terminal().outStyle().bad("not finished: ") + each));
+                problems.forEach(
+                        each -> printLine(terminal().outStyle().bad("not finished: ") + each));
             }
             return problems.isEmpty() ? 0 : 1;
         }

@@ -13,11 +13,10 @@ import io.ridgeline.client.Outcome;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Users;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,7 +48,7 @@ public final class UserCommand {
         /// @param done what has happened, such as `Added user`
         /// @param token the new token; empty without one
         final void change(String done, String token, Supplier<UserChange> command) {
-            Map<String, Object> fields = new LinkedHashMap<>(Map.of("user", name));
+            JsonFields fields = new JsonFields().put("user", name);
             if (!token.isEmpty()) {
                 fields.put("token", token);
             }
@@ -68,34 +67,28 @@ public final class UserCommand {
             print(fields, token);
             if (!common.json) {
                 terminal().flush();
-                terminal()
-                        .err()
-                        .println(
-                                "%s %s on %s."
-                                                .formatted(
-                                                        done,
-                                                        name,
-                                                        String.join(", ", change.getNodesList()))
-                                        + (token.isEmpty()
-                                                ? ""
-                                                : " The token above is stored nowhere else."));
+                PrintStream err = terminal().err();
+                String advice = token.isEmpty() ? "" : " The token above is stored nowhere else.";
+                err.println(
+                        "%s %s on %s.%s"
+                                .formatted(
+                                        done,
+                                        name,
+                                        String.join(", ", change.getNodesList()),
+                                        advice));
                 if (change.getPendingNodesCount() > 0) {
-                    terminal()
-                            .err()
-                            .println(
-                                    "No answer from %s; a node learns the change as soon as it reaches another one."
-                                            .formatted(
-                                                    String.join(
-                                                            ", ", change.getPendingNodesList())));
+                    err.println(
+                            "No answer from %s; a node learns the change as soon as it reaches another one."
+                                    .formatted(String.join(", ", change.getPendingNodesList())));
                 }
             }
         }
 
-        private void print(Map<String, Object> fields, String token) {
+        private void print(JsonFields fields, String token) {
             if (common.json) {
-                terminal().json(JsonFields.of(fields));
+                printJson(fields);
             } else if (!token.isEmpty()) {
-                terminal().line(token);
+                printLine(token);
             }
         }
     }

@@ -1,6 +1,6 @@
 package io.ridgeline.cli.command;
 
-import io.ridgeline.cli.output.SystemErrors;
+import io.ridgeline.admin.SystemErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

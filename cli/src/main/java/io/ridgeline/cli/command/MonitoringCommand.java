@@ -48,13 +48,13 @@ public abstract class MonitoringCommand extends ClientCommand {
         if (common.json) {
             printJson(messages);
         } else if (messages.isEmpty()) {
-            terminal().line(ifEmpty);
+            printLine(ifEmpty);
         } else {
             terminal().print(table);
         }
     }
 
     protected final void printJson(Collection<? extends Message> messages) {
-        messages.forEach(message -> terminal().line(JsonFields.of(message).toString()));
+        messages.forEach(message -> printLine(JsonFields.of(message).toString()));
     }
 }

@@ -1,6 +1,6 @@
 package io.ridgeline.cli.command;
 
-import io.ridgeline.cli.output.SystemErrors;
+import io.ridgeline.admin.SystemErrors;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.RidgelineClient;
@@ -29,7 +29,7 @@ public final class ServerOptions {
             List.of(Logger.getLogger("io.grpc"), Logger.getLogger("io.netty"));
 
     @Spec(Spec.Target.MIXEE)
-    CommandSpec spec;
+    CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--server",
@@ -75,11 +75,6 @@ public final class ServerOptions {
             description =
                     "Log in with the token in this file (or in the variable RIDGELINE_TOKEN).")
     @Nullable Path tokenFile;
-
-    public ServerOptions() {
-        // Set by picocli before a command runs.
-        spec = CommandSpec.create();
-    }
 
     /// Waits until a server accepts connections, and returns a client that survives its restart.
     RidgelineClient connect(Terminal terminal) {

@@ -25,6 +25,14 @@ public abstract class Subcommand implements Callable<Integer> {
         return new ParameterException(spec.commandLine(), message);
     }
 
+    protected final void printLine(String text) {
+        terminal().line(text);
+    }
+
+    protected final void printJson(JsonFields object) {
+        terminal().json(object);
+    }
+
     /// Prints a result as JSON, or else as a line with a label.
     protected final void print(String label, String text, JsonFields json) {
         if (common.json) {

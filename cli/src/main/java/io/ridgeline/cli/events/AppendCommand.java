@@ -31,7 +31,6 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -141,7 +140,7 @@ public final class AppendCommand extends ClientCommand {
         try {
             return client.append(stream).event(event);
         } catch (IllegalArgumentException e) {
-            throw wrong("STREAM: " + e.getMessage());
+            throw usage("STREAM: " + e.getMessage());
         }
     }
 
@@ -152,7 +151,7 @@ public final class AppendCommand extends ClientCommand {
             case "exists" -> Expect.streamExists();
             default -> {
                 if (!expect.matches("[0-9]{1,18}")) {
-                    throw wrong(
+                    throw usage(
                             "--expect must be any, none, exists or a version from 0: '"
                                     + expect
                                     + "'");
@@ -171,7 +170,7 @@ public final class AppendCommand extends ClientCommand {
         if (metadata != null) {
             byte[] json = metadata.getBytes(StandardCharsets.UTF_8);
             if (JsonText.oneLine(ByteBuffer.wrap(json)) == null) {
-                throw wrong(
+                throw usage(
                         "--metadata is not JSON" + advice("metadata", metadata) + ": " + metadata);
             }
             event = event.withMetadata(json);
@@ -188,20 +187,20 @@ public final class AppendCommand extends ClientCommand {
         if (contentType != null) {
             boolean saysJson = contentType.isEmpty() || contentType.equals("application/json");
             if (saysJson && !isJson && bytes.length > 0) {
-                throw wrong(
+                throw usage(
                         "--data is not JSON, as --content-type says"
                                 + (text == null ? "" : advice("data", text)));
             }
             return saysJson ? "" : contentType;
         } else if (data != null && bytes.length == 0) {
-            throw wrong(
+            throw usage(
                     "--data is empty: leave it out for an event without data, or give --content-type");
         } else if (isJson || bytes.length == 0) {
             return "";
         } else if (text == null) {
             return "application/octet-stream";
         } else if (text.strip().startsWith("{") || text.strip().startsWith("[")) {
-            throw wrong(
+            throw usage(
                     "--data looks like JSON, but is not"
                             + advice("data", text)
                             + "; to store it as text, add --content-type text/plain: "
@@ -256,10 +255,6 @@ public final class AppendCommand extends ClientCommand {
             return InputFiles.bytes(Path.of(data.substring(1)));
         }
         return data.getBytes(StandardCharsets.UTF_8);
-    }
-
-    private ParameterException wrong(String message) {
-        return usage(message);
     }
 
     private void print(AppendResult result, Terminal terminal) {

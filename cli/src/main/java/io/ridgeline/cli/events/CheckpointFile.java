@@ -1,8 +1,8 @@
 package io.ridgeline.cli.events;
 
+import io.ridgeline.admin.SystemErrors;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.InputFiles;
-import io.ridgeline.cli.output.SystemErrors;
 import io.ridgeline.client.Position;
 import java.io.IOException;
 import java.io.UncheckedIOException;

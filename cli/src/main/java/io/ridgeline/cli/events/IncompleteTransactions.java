@@ -1,5 +1,6 @@
 package io.ridgeline.cli.events;
 
+import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.cli.output.Table;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// The transactions over several keys of which a cluster has only some events.
@@ -93,18 +93,14 @@ public final class IncompleteTransactions {
         return found.isEmpty();
     }
 
-    public List<Map<String, Object>> toJson() {
-        List<Map<String, Object>> all = new ArrayList<>();
+    public List<JsonFields> toJson() {
+        List<JsonFields> all = new ArrayList<>();
         found.forEach((transaction, keys) ->
                 all.add(
-                        new TreeMap<>(
-                                Map.of(
-                                        "transaction",
-                                        transaction.id(),
-                                        "missingEvents",
-                                        transaction.events() - keys.size(),
-                                        "presentKeys",
-                                        keys.stream().distinct().toList()))));
+                        new JsonFields()
+                                .put("missingEvents", transaction.events() - keys.size())
+                                .put("presentKeys", keys.stream().distinct().toList())
+                                .put("transaction", transaction.id())));
         return all;
     }
 

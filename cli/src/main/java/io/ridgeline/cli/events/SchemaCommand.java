@@ -8,7 +8,6 @@ import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.command.Prefix;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Table;
-import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.client.Compatibility;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.SchemaDefinition;
@@ -21,7 +20,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -112,25 +110,16 @@ public final class SchemaCommand {
         /// @param verdict the first words for a new schema
         final void print(Schemas.Registration result, String verdict) {
             if (common.json) {
-                printFields(
-                        terminal(),
-                        Map.of(
-                                "type",
-                                type,
-                                "schemaId",
-                                result.schemaId(),
-                                "duplicate",
-                                result.isDuplicate()));
-            } else {
-                Style style = terminal().outStyle();
-                terminal()
-                        .line(
-                                style.good(result.isDuplicate() ? "already registered: " : verdict)
-                                        + "schema "
-                                        + result.schemaId()
-                                        + " of "
-                                        + style.name(type));
+                printJson(
+                        new JsonFields()
+                                .put("duplicate", result.isDuplicate())
+                                .put("schemaId", result.schemaId())
+                                .put("type", type));
+                return;
             }
+            Style style = terminal().outStyle();
+            String label = style.good(result.isDuplicate() ? "already registered: " : verdict);
+            printLine(label + "schema " + result.schemaId() + " of " + style.name(type));
         }
     }
 
@@ -179,20 +168,19 @@ public final class SchemaCommand {
                         each.messageName(),
                         registered);
                 if (common.json) {
-                    printFields(
-                            terminal(),
-                            Map.of(
-                                    "type", each.type(),
-                                    "schemaId", each.schemaId(),
-                                    "format", each.format(),
-                                    "messageName", each.messageName(),
-                                    "registered", registered));
+                    printJson(
+                            new JsonFields()
+                                    .put("format", each.format())
+                                    .put("messageName", each.messageName())
+                                    .put("registered", registered)
+                                    .put("schemaId", each.schemaId())
+                                    .put("type", each.type()));
                 }
             }
             if (common.json) {
                 return;
             } else if (schemas.isEmpty()) {
-                terminal().line("no schemas; add one with 'ridgeline schema register'");
+                printLine("no schemas; add one with 'ridgeline schema register'");
             } else {
                 terminal().print(table);
             }
@@ -211,13 +199,13 @@ public final class SchemaCommand {
         protected void run(RidgelineClient client) {
             SchemaDefinition definition = client.schemas().get(type, schemaId);
             if (common.json) {
-                printFields(
-                        terminal(),
-                        Map.of(
-                                "format", definition.format(),
-                                "messageName", definition.messageName(),
-                                "definitionBase64",
-                                        Base64.getEncoder().encodeToString(definition.bytes())));
+                printJson(
+                        new JsonFields()
+                                .put(
+                                        "definitionBase64",
+                                        Base64.getEncoder().encodeToString(definition.bytes()))
+                                .put("format", definition.format())
+                                .put("messageName", definition.messageName()));
                 return;
             }
             try {
@@ -270,9 +258,10 @@ public final class SchemaCommand {
                     .forEach((each, compatibility) -> {
                         table.row(each, nameOf(compatibility));
                         if (common.json) {
-                            printFields(
-                                    terminal(),
-                                    Map.of("types", each, "compatibility", nameOf(compatibility)));
+                            printJson(
+                                    new JsonFields()
+                                            .put("compatibility", nameOf(compatibility))
+                                            .put("types", each));
                         }
                     });
             if (!common.json) {
@@ -310,9 +299,5 @@ public final class SchemaCommand {
         private static String nameOf(Compatibility compatibility) {
             return compatibility.name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
-    }
-
-    private static void printFields(Terminal terminal, Map<String, ?> fields) {
-        terminal.json(JsonFields.of(new TreeMap<>(fields)));
     }
 }

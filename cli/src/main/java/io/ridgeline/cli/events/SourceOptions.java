@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 /// The options that select events.
 final class SourceOptions {
     @Spec(Spec.Target.MIXEE)
-    CommandSpec spec;
+    CommandSpec spec = CommandSpec.create();
 
     @Option(names = "--stream", paramLabel = "S", description = "The events of this stream.")
     @Nullable String stream;
@@ -47,11 +47,6 @@ final class SourceOptions {
             converter = TagConverter.class,
             description = "Only events with this tag; can be repeated to require several.")
     List<Tag> tags = List.of();
-
-    SourceOptions() {
-        // Set by picocli before a command runs.
-        spec = CommandSpec.create();
-    }
 
     Source source() {
         int given =

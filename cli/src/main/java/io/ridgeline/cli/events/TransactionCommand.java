@@ -1,6 +1,5 @@
 package io.ridgeline.cli.events;
 
-import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.LockedKey;
 import io.ridgeline.cli.command.CommonOptions;
 import io.ridgeline.cli.command.ConsentOption;
@@ -66,12 +65,11 @@ public final class TransactionCommand {
                 incomplete = IncompleteTransactions.find(client, progress);
             }
             if (common.json) {
-                incomplete.toJson().forEach(each -> terminal().json(JsonFields.of(each)));
+                incomplete.toJson().forEach(terminal()::json);
             } else if (incomplete.isEmpty()) {
-                terminal()
-                        .line(
-                                "all transactions are complete (%,d over several keys)"
-                                        .formatted(incomplete.tally().done()));
+                printLine(
+                        "all transactions are complete (%,d over several keys)"
+                                .formatted(incomplete.tally().done()));
             } else {
                 incomplete.print(terminal());
             }

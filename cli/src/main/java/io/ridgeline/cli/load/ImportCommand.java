@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -188,7 +187,7 @@ public final class ImportCommand extends ClientCommand {
             double seconds,
             Terminal terminal) {
         if (common.json) {
-            Map<String, Object> fields = new LinkedHashMap<>();
+            JsonFields fields = new JsonFields();
             fields.put("events", result.tally().done());
             fields.put("transactions", result.transactions());
             fields.put("duplicates", result.duplicates());
@@ -201,7 +200,7 @@ public final class ImportCommand extends ClientCommand {
             }
             fields.put("seconds", Math.round(seconds * 1_000) / 1_000.0);
             fields.putAll(result.tally().fields());
-            terminal.json(JsonFields.of(fields));
+            terminal.json(fields);
             return;
         }
         Style style = terminal.outStyle();

@@ -1,10 +1,10 @@
 package io.ridgeline.cli.output;
 
+import io.ridgeline.admin.json.JsonFields;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// The report of every command that checks, copies or restores: what it expected, what it did, and
@@ -48,9 +48,9 @@ public record CommandTally(String what, long expected, long done, List<Shortfall
                 "notDone",
                 notDone.stream()
                         .map(each ->
-                                new TreeMap<>(
-                                        Map.<String, Object>of(
-                                                "count", each.count(), "reason", each.reason())))
+                                new JsonFields()
+                                        .put("count", each.count())
+                                        .put("reason", each.reason()))
                         .toList());
         return fields;
     }

@@ -1,5 +1,6 @@
 package io.ridgeline.server.setup;
 
+import io.ridgeline.admin.SystemErrors;
 import io.ridgeline.runtime.access.UserFile;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.server.command.UsageException;
@@ -149,17 +150,13 @@ final class ClusterFolder {
     }
 
     /// A file of another kind is read, too, so that the error is about its content.
-    private static String readText(Path file) throws IOException {
-        if (Files.isDirectory(file) || !Files.isReadable(file)) {
+    private static String readText(Path file) {
+        try {
+            return Files.readString(file, StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
             throw new ConfigurationException(
-                    file
-                            + (Files.isDirectory(file)
-                                    ? " is a folder, expected a file in PEM"
-                                    : Files.exists(file)
-                                            ? " cannot be opened; check its owner and mode"
-                                            : " does not exist"));
+                    SystemErrors.describe(SystemErrors.naming(file, e)), e);
         }
-        return new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
     }
 
     private Written writeNode(Path root, Host host, NodeSettings settings, Authority authority)

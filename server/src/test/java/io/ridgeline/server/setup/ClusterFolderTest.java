@@ -143,8 +143,8 @@ class ClusterFolderTest {
                 "openssl pkey -in own.key -out next -aes256 -passout pass:secret; mv next own.key|is encrypted",
                 "cp own.pem own.key|no private key",
                 "cp own.key own.pem|no certificate",
-                "rm own.key|own.key does not exist",
-                "rm own.key; mkdir own.key|is a folder",
+                "rm own.key|own.key: no such file",
+                "rm own.key; mkdir own.key|a folder, but a file is needed",
                 "openssl req -x509 -key own.key -out own.pem -subj /CN=x -addext basicConstraints=CA:FALSE|may not issue"
             })
     void aWrongAuthorityIsNamedAndLeavesNothing(String mistake, String message) throws Exception {

@@ -1,4 +1,4 @@
-package io.ridgeline.cli.output;
+package io.ridgeline.admin;
 
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
