@@ -125,11 +125,6 @@ public final class Lineage {
         return withSlot(childrenOf(partition), slot);
     }
 
-    /// {@return the parent that had a slot of a partition; null if there is none}
-    public @Nullable PartitionId parentOf(PartitionId partition, int slot) {
-        return withSlot(parentsOf(partition), slot);
-    }
-
     private @Nullable PartitionId withSlot(List<PartitionId> partitions, int slot) {
         for (PartitionId partition : partitions) {
             if (slotsOf(partition).contains(slot)) {

@@ -31,7 +31,6 @@ public final class ReplicaLog {
 
     private final ReplicaContext context;
     private final PartitionId partition;
-
     private final PartitionLog log;
     private final Memberships memberships;
     private final ReplicaSet replicas;
@@ -43,9 +42,7 @@ public final class ReplicaLog {
     private final Condition condition;
 
     private UUID storageId;
-
     private boolean awaitsSync;
-
     private long lastIndex;
     private long lastEpoch;
     private long nextSequence;
@@ -57,7 +54,6 @@ public final class ReplicaLog {
 
     private LogPosition savedWatermark;
     private long confirmedSequence;
-
     private boolean isSequenceUnsure;
 
     /// @param placement the nodes that should hold the partition; they count until the log names
@@ -65,7 +61,6 @@ public final class ReplicaLog {
     public ReplicaLog(ReplicaContext context, Placement placement, PartitionLog log) {
         this.context = context;
         this.partition = context.partition();
-
         this.log = log;
         this.memberships = new Memberships();
         this.replicas = new ReplicaSet(this, context, placement);
@@ -76,10 +71,8 @@ public final class ReplicaLog {
         promises = new Promises(this, context, log, state);
         condition = state.condition();
         storageId = state.storageId();
-
         lastIndex = state.last().index();
         lastEpoch = state.last().epoch();
-
         nextSequence = state.nextSequence();
         durableIndex = state.durable().index();
         watermark = state.watermark();

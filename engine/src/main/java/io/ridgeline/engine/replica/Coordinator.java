@@ -118,7 +118,6 @@ public final class Coordinator extends RoleState {
                         rounds,
                         replication,
                         replica.quorumContact);
-
         this.configurationChanges = new ConfigurationChanges(log, host, sequencer);
         this.upgrade = new LogVersionUpgrade(log, host, replica.detector, configurationChanges);
         this.restore = new Restore(log, host, replication);

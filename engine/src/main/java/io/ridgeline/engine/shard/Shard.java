@@ -106,7 +106,7 @@ public final class Shard {
                         settings,
                         ports,
                         peers,
-                        replicas.placements()::get,
+                        partition -> replicas.placements().get(partition),
                         random.nextLong() >>> 2,
                         agenda::now,
                         new LocalExecutor());
