@@ -9,7 +9,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "node",
         description = "'node add|replace|remove': change the nodes that hold partitions.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {NodeCommand.Add.class, NodeCommand.Replace.class, NodeCommand.Remove.class})
 public final class NodeCommand extends CommandGroup {
     private static final String STOP_LATER =

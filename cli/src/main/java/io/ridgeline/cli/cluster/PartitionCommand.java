@@ -11,7 +11,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "partition",
         description = "List, move, split, merge, verify, repair or recover a partition.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             PartitionListCommand.class,
             PartitionCommand.TransferCommand.class,

@@ -22,7 +22,6 @@ import picocli.CommandLine.Option;
         name = "upgrade",
         description =
                 "'upgrade status|finish': complete an upgrade once all nodes run the release.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {UpgradeCommand.Status.class, UpgradeCommand.Finish.class})
 public final class UpgradeCommand extends CommandGroup {
 

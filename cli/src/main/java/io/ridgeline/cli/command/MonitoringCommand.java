@@ -9,8 +9,11 @@ import io.ridgeline.client.RidgelineClient;
 import java.util.Collection;
 import java.util.Map;
 import java.util.SortedMap;
+import picocli.CommandLine.Command;
 
-/// A command that asks all nodes about their state.
+/// A command that connects at once, and mostly asks all nodes about their state. The annotation
+/// registers it for reflection in the native executable.
+@Command
 public abstract class MonitoringCommand extends ClientCommand {
 
     protected abstract void run(RidgelineClient client);

@@ -15,7 +15,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "event",
         description = "'event skip': hide an event that consumers cannot process.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = EventCommand.SkipCommand.class)
 public final class EventCommand extends CommandGroup {
 
