@@ -2,8 +2,6 @@ package io.ridgeline.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.library.cycle_detection.CycleDetector;
-import com.tngtech.archunit.library.cycle_detection.Edge;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
@@ -73,16 +71,22 @@ class PackageCyclesTest {
         return TYPE.matcher(imports + code).results().map(type -> type.group(1)).toList();
     }
 
-    private static List<Set<String>> cycles(Map<String, Set<String>> uses) {
-        List<Edge<String>> edges = new ArrayList<>();
-        uses.forEach((user, used) ->
-                used.stream()
-                        .filter(each -> uses.containsKey(each) && !each.equals(user))
-                        .forEach(each -> edges.add(Edge.create(user, each))));
-        return CycleDetector.detectCycles(uses.keySet(), edges).stream()
-                .map(cycle ->
-                        cycle.getEdges().stream().map(Edge::getOrigin).collect(Collectors.toSet()))
-                .toList();
+    /// {@return the groups of packages that all depend on each other}
+    private static Set<Set<String>> cycles(Map<String, Set<String>> uses) {
+        return uses.keySet().stream()
+                .map(user ->
+                        reach(user, uses, new TreeSet<>()).stream()
+                                .filter(used -> reach(used, uses, new TreeSet<>()).contains(user))
+                                .collect(Collectors.toSet()))
+                .filter(group -> group.size() > 1)
+                .collect(Collectors.toSet());
+    }
+
+    private static Set<String> reach(String from, Map<String, Set<String>> uses, Set<String> seen) {
+        if (uses.containsKey(from) && seen.add(from)) {
+            uses.getOrDefault(from, Set.of()).forEach(used -> reach(used, uses, seen));
+        }
+        return seen;
     }
 
     private static List<Path> mainSources() throws IOException {

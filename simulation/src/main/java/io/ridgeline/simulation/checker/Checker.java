@@ -6,8 +6,6 @@ import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.simulation.checker.Operation.Attempt;
-import io.ridgeline.simulation.disk.DiskObserver;
-import io.ridgeline.simulation.disk.PrefixHashes;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.ProtocolVersions;

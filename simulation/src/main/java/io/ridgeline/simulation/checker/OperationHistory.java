@@ -29,7 +29,6 @@ public final class OperationHistory {
     private int duplicates;
     private int conflicts;
     private int idConflicts;
-    private int refused;
     private int discarded;
     private int unknown;
 
@@ -167,7 +166,7 @@ public final class OperationHistory {
             }
             case AppendResult.Indeterminate _ -> unknown++;
             case AppendResult.Discarded _ -> discarded++;
-            default -> refused++;
+            default -> {}
         }
         if (operation.chosen() != null && operation.isRefused()) {
             throw new Violation(
@@ -325,11 +324,6 @@ public final class OperationHistory {
     /// {@return the number of event id conflicts}
     public int idConflicts() {
         return idConflicts;
-    }
-
-    /// {@return the number of attempts that were refused before they were ordered}
-    public int refused() {
-        return refused;
     }
 
     /// {@return the number of attempts that were ordered and later discarded}

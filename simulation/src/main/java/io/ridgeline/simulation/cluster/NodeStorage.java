@@ -1,7 +1,7 @@
 package io.ridgeline.simulation.cluster;
 
 import io.ridgeline.simulation.checker.DurableState;
-import io.ridgeline.simulation.disk.PrefixHashes;
+import io.ridgeline.simulation.checker.PrefixHashes;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.LogReader;

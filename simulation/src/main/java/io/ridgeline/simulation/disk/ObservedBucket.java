@@ -1,6 +1,7 @@
 package io.ridgeline.simulation.disk;
 
 import io.ridgeline.simulation.checker.Checker;
+import io.ridgeline.simulation.checker.PrefixHashes;
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.Condition;

@@ -1,5 +1,6 @@
 package io.ridgeline.simulation.disk;
 
+import io.ridgeline.simulation.checker.PrefixHashes;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogBucket;

@@ -1,5 +1,6 @@
 package io.ridgeline.simulation.disk;
 
+import io.ridgeline.simulation.checker.DiskObserver;
 import io.ridgeline.simulation.checker.DurableState;
 import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.spi.NodeId;

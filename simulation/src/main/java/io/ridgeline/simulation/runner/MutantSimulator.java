@@ -23,7 +23,7 @@ public final class MutantSimulator implements Simulator {
     public Outcome runScenario(String name) {
         for (Scenario scenario : Scenarios.all()) {
             if (scenario.name().equals(name)) {
-                return outcome(scenario.run(broken, false));
+                return outcome(Simulation.run(scenario, broken, false));
             }
         }
         throw new IllegalArgumentException("no scenario " + name);

@@ -14,6 +14,7 @@ import io.ridgeline.simulation.cluster.SimCluster;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.disk.DiskRule;
 import io.ridgeline.simulation.plan.SimPlan;
+import io.ridgeline.simulation.scenario.Scenario;
 import io.ridgeline.simulation.scenario.ScenarioDriver;
 import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.simulation.trace.Coverage;
@@ -50,6 +51,14 @@ public final class Simulation {
             return result(cluster, e);
         }
         return result(cluster, null);
+    }
+
+    /// {@return the result of a scenario}
+    ///
+    /// @param broken the rules that the disks break
+    /// @param traced whether to keep a readable trace
+    public static RunResult run(Scenario scenario, Set<DiskRule> broken, boolean traced) {
+        return runScript(ScenarioDriver.plan(scenario.setup()), broken, traced, scenario.script());
     }
 
     /// {@return the result of a run whose events are determined by a script}

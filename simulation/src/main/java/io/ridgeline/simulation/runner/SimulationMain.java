@@ -102,7 +102,7 @@ public final class SimulationMain {
         String name = options.mutant();
         if (name != null) {
             for (Scenario scenario : Scenarios.of(name)) {
-                RunResult result = scenario.run(broken, true);
+                RunResult result = Simulation.run(scenario, broken, true);
                 out.print(TraceFormatter.text(result.trace().lines(), Integer.MAX_VALUE));
                 out.printf("%s: %s%n", scenario.name(), result.failure());
             }
@@ -110,7 +110,7 @@ public final class SimulationMain {
         }
         boolean all = true;
         for (Scenario scenario : Scenarios.all()) {
-            RunResult result = scenario.run(broken, options.story());
+            RunResult result = Simulation.run(scenario, broken, options.story());
             boolean well = result.failure() == null;
             if (options.story()) {
                 out.print(TraceFormatter.text(result.trace().lines(), Integer.MAX_VALUE));

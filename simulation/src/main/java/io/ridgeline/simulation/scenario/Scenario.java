@@ -1,12 +1,8 @@
 package io.ridgeline.simulation.scenario;
 
 import io.ridgeline.engine.settings.AdaptationPolicy;
-import io.ridgeline.simulation.disk.DiskRule;
 import io.ridgeline.simulation.plan.SyncMode;
-import io.ridgeline.simulation.runner.RunResult;
-import io.ridgeline.simulation.runner.Simulation;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /// A hand-written schedule of events. It succeeds with the real engine, and breaks a promise if one
@@ -56,13 +52,5 @@ public record Scenario(
         Setup(int nodes, int writeQuorum, SyncMode syncMode, boolean smallLimits) {
             this(nodes, writeQuorum, syncMode, smallLimits, 1);
         }
-    }
-
-    /// {@return the result of the scenario}
-    ///
-    /// @param broken the rules that the disks break
-    /// @param traced whether to keep a readable trace
-    public RunResult run(Set<DiskRule> broken, boolean traced) {
-        return Simulation.runScript(ScenarioDriver.plan(setup), broken, traced, script);
     }
 }

@@ -69,7 +69,7 @@ public final class ScenarioDriver {
         this.random = cluster.split("director", 0);
     }
 
-    static SimPlan plan(Scenario.Setup setup) {
+    public static SimPlan plan(Scenario.Setup setup) {
         return plan(setup, 1);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.simulation.TestEntries;
+import io.ridgeline.simulation.checker.DiskObserver;
 import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;

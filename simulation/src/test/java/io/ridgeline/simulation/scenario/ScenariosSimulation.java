@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.simulation.mutant.Simulator;
 import io.ridgeline.simulation.runner.Mutant;
+import io.ridgeline.simulation.runner.Simulation;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -20,7 +21,9 @@ class ScenariosSimulation {
                         DynamicTest.dynamicTest(
                                 scenario.name(),
                                 () ->
-                                        assertThat(scenario.run(Set.of(), false).failure())
+                                        assertThat(
+                                                        Simulation.run(scenario, Set.of(), false)
+                                                                .failure())
                                                 .isNull()));
     }
 

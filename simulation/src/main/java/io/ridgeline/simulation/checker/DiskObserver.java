@@ -1,4 +1,4 @@
-package io.ridgeline.simulation.disk;
+package io.ridgeline.simulation.checker;
 
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.Entry;
