@@ -134,7 +134,7 @@ final class BackupReads {
     CompletableFuture<TransactionPage> transactions(ReadTransactionsRequest request) {
         if (request.getFromSequence() < 0
                 || request.getFromSequence() > request.getLastSequence()) {
-            throw new RefusedException(Refusal.invalid("from_sequence", "is after last_sequence"));
+            throw RefusedException.invalid("from_sequence", "is after last_sequence");
         }
         Partition partition = partitions.partition(request.getPartition());
         return CompletableFuture.supplyAsync(() -> read(partition, request), executor);
@@ -164,11 +164,10 @@ final class BackupReads {
             }
         } catch (StorageException e) {
             // Not DAMAGED, so that the client asks another replica.
-            throw new RefusedException(
-                    Refusal.of(
-                            ErrorCode.NOT_READY,
-                            "cannot read partition %s (%s); run 'ridgeline partition verify', and repeat the backup"
-                                    .formatted(partition.id(), e.getMessage())));
+            throw RefusedException.of(
+                    ErrorCode.NOT_READY,
+                    "cannot read partition %s (%s); run 'ridgeline partition verify', and repeat the backup"
+                            .formatted(partition.id(), e.getMessage()));
         }
         // The replica may have been replaced meanwhile.
         requireHistory(partition, request.getHistory());
@@ -183,12 +182,11 @@ final class BackupReads {
         if (current < history) {
             throw new RefusedException(ReadRefusals.unreadable(partition.id()));
         } else if (current > history) {
-            throw new RefusedException(
-                    Refusal.of(
-                            ErrorCode.HISTORY_MISMATCH,
-                            "partition %s was recovered during the backup; repeat the backup"
-                                    .formatted(partition.id()),
-                            Map.of("partition", partition.id().toString())));
+            throw RefusedException.of(
+                    ErrorCode.HISTORY_MISMATCH,
+                    "partition %s was recovered during the backup; repeat the backup"
+                            .formatted(partition.id()),
+                    Map.of("partition", partition.id().toString()));
         }
     }
 }

@@ -8,7 +8,6 @@ import io.ridgeline.api.v1.SkipRecord;
 import io.ridgeline.engine.state.Origin;
 import io.ridgeline.engine.state.SkippedEvent;
 import io.ridgeline.engine.state.SkippedEvents;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.codec.MalformedDataException;
@@ -86,8 +85,8 @@ public final class RestoreParser {
                     Trim _ = Trim.of(transaction);
                 }
             } catch (MalformedDataException e) {
-                throw new RefusedException(
-                        Refusal.invalid("payloads", "is not a transaction: " + e.getMessage()));
+                throw RefusedException.invalid(
+                        "payloads", "is not a transaction: " + e.getMessage());
             }
             // The placeholders of lost events have keys that were never routed.
             require(
@@ -110,7 +109,7 @@ public final class RestoreParser {
         try {
             return UUID.fromString(text);
         } catch (IllegalArgumentException _) {
-            throw new RefusedException(Refusal.invalid(field, "is not a UUID"));
+            throw RefusedException.invalid(field, "is not a UUID");
         }
     }
 
@@ -123,7 +122,7 @@ public final class RestoreParser {
 
     private static void require(boolean holds, String field, String problem) {
         if (!holds) {
-            throw new RefusedException(Refusal.invalid(field, problem));
+            throw RefusedException.invalid(field, problem);
         }
     }
 }

@@ -5,7 +5,6 @@ import io.ridgeline.api.v1.ListTimeMarksRequest;
 import io.ridgeline.api.v1.TimeMark;
 import io.ridgeline.api.v1.TimeMarkPage;
 import io.ridgeline.engine.state.PartitionView;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
@@ -127,11 +126,10 @@ final class TimeMarks {
                     try {
                         return log.read(request);
                     } catch (IOException e) {
-                        throw new RefusedException(
-                                Refusal.of(
-                                        ErrorCode.DAMAGED,
-                                        "cannot read the time marks (%s); check the data folder"
-                                                .formatted(e)));
+                        throw RefusedException.of(
+                                ErrorCode.DAMAGED,
+                                "cannot read the time marks (%s); check the data folder"
+                                        .formatted(e));
                     }
                 },
                 timer);

@@ -2,7 +2,6 @@ package io.ridgeline.runtime.call;
 
 import io.grpc.Context;
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.thread.Threads;
 import java.util.concurrent.CompletableFuture;
@@ -29,11 +28,9 @@ public final class BlockingCalls {
     /// @throws RefusedException if too many are running
     public <R> CompletableFuture<R> run(Supplier<R> response) {
         if (!permits.tryAcquire()) {
-            throw new RefusedException(
-                    Refusal.of(
-                            ErrorCode.OVERLOADED,
-                            "%d %s are running; wait until one has ended"
-                                    .formatted(callsMax, kind)));
+            throw RefusedException.of(
+                    ErrorCode.OVERLOADED,
+                    "%d %s are running; wait until one has ended".formatted(callsMax, kind));
         }
         return CompletableFuture.supplyAsync(
                 () -> {

@@ -7,10 +7,8 @@ import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.config.ConfigurationException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -23,6 +21,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -144,20 +143,24 @@ public final class Peers {
 
     /// Replaces the layout of this node, which must be saved, and sends it to all members.
     public void setLayout(ClusterLayout layout) {
-        List<NodeId> receivers;
-        synchronized (this) {
-            own =
-                    new Hello(
-                            own.run(),
-                            own.clientAddress(),
-                            ownVersions,
-                            own.founding(),
-                            own.record(),
-                            layout);
-            receivers = otherMembers;
-            new TreeMap<>(hellos).forEach(this::compare);
-        }
-        receivers.forEach(this::onConnected);
+        update(old ->
+                        new Hello(
+                                old.run(),
+                                old.clientAddress(),
+                                ownVersions,
+                                old.founding(),
+                                old.record(),
+                                layout))
+                .forEach(this::onConnected);
+    }
+
+    /// Changes the hello of this node, and compares it with those of the others.
+    ///
+    /// @return the members that must get it
+    private synchronized List<NodeId> update(UnaryOperator<Hello> change) {
+        own = change.apply(own);
+        new TreeMap<>(hellos).forEach(this::compare);
+        return otherMembers;
     }
 
     /// Sends the layout again if a peer has not announced it.
@@ -199,19 +202,15 @@ public final class Peers {
 
     /// Replaces the incarnation of this node, and sends it to all members.
     public void setIncarnation(Incarnation run) {
-        List<NodeId> receivers;
-        synchronized (this) {
-            own =
-                    new Hello(
-                            run,
-                            own.clientAddress(),
-                            ownVersions,
-                            own.founding(),
-                            own.record(),
-                            own.layout());
-            receivers = otherMembers;
-        }
-        receivers.forEach(this::onConnected);
+        update(old ->
+                        new Hello(
+                                run,
+                                old.clientAddress(),
+                                ownVersions,
+                                old.founding(),
+                                old.record(),
+                                old.layout()))
+                .forEach(this::onConnected);
     }
 
     private void onOwnStartHeard(long startedAt) {
@@ -411,25 +410,17 @@ public final class Peers {
 
     /// Sets the record of this node, and sends it to all members.
     public void setRecord(ClusterRecord record) {
-        Hello updated;
-        List<NodeId> receivers;
-        synchronized (this) {
-            receivers = otherMembers;
-            updated =
-                    new Hello(
-                            own.run(),
-                            own.clientAddress(),
-                            ownVersions,
-                            record.founding(),
-                            record,
-                            own.layout());
-            own = updated;
-            for (Map.Entry<NodeId, Hello> each : new ArrayList<>(hellos.entrySet())) {
-                compare(each.getKey(), each.getValue());
-            }
-        }
+        List<NodeId> receivers =
+                update(old ->
+                        new Hello(
+                                old.run(),
+                                old.clientAddress(),
+                                ownVersions,
+                                record.founding(),
+                                record,
+                                old.layout()));
         checkRejected();
-        ByteBuffer encoded = updated.encode();
+        ByteBuffer encoded = hello(self()).orElseThrow().encode();
         receivers.forEach(peer -> sender.accept(peer, encoded.duplicate()));
     }
 

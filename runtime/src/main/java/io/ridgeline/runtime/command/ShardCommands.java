@@ -44,11 +44,10 @@ public final class ShardCommands {
     public Partition ownReplica(int number, String node) {
         Partition partition = partition(number);
         if (!node.equals(context.self().name())) {
-            throw new RefusedException(
-                    Refusal.invalid(
-                            "node",
-                            "is not this node, %s; send the request to the node that it names"
-                                    .formatted(context.self())));
+            throw RefusedException.invalid(
+                    "node",
+                    "is not this node, %s; send the request to the node that it names"
+                            .formatted(context.self()));
         } else if (!partition.isLocal()) {
             throw new RefusedException(
                     CommandRefusals.notReplica(partition.id(), node, partition.replicas()));

@@ -2,7 +2,6 @@ package io.ridgeline.runtime.context;
 
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.runtime.cluster.PeerMessageType;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.thread.Threads;
 import io.ridgeline.spi.NodeId;
@@ -135,6 +134,6 @@ public final class PeerRequests<A> {
     }
 
     private static RefusedException notReady(String reason) {
-        return new RefusedException(Refusal.of(ErrorCode.NOT_READY, reason));
+        return RefusedException.of(ErrorCode.NOT_READY, reason);
     }
 }

@@ -50,11 +50,10 @@ public final class LayoutCalls {
         try {
             return call.apply(started);
         } catch (StorageException e) {
-            throw new RefusedException(
-                    Refusal.of(
-                            ErrorCode.INDETERMINATE,
-                            "this node cannot read or save the layout (%s): repeat the command"
-                                    .formatted(e.getMessage())));
+            throw RefusedException.of(
+                    ErrorCode.INDETERMINATE,
+                    "this node cannot read or save the layout (%s): repeat the command"
+                            .formatted(e.getMessage()));
         }
     }
 }

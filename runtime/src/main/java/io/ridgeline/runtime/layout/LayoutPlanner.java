@@ -6,7 +6,6 @@ import io.ridgeline.api.v1.MoveReplica;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.cluster.FoundingMember;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -60,8 +59,7 @@ final class LayoutPlanner {
                     case MOVE_REPLICA -> move(request.getMoveReplica());
                     case SPLIT_PARTITION -> splits.split(request.getSplitPartition());
                     case MERGE_PARTITIONS -> splits.merge(request.getMergePartitions());
-                    case CHANGE_NOT_SET ->
-                            throw new RefusedException(Refusal.invalid("change", "is missing"));
+                    case CHANGE_NOT_SET -> throw RefusedException.invalid("change", "is missing");
                 };
         next.placements()
                 .forEach((partition, nodes) -> {
@@ -93,12 +91,11 @@ final class LayoutPlanner {
         leaving.forEach(this::requireInLayout);
         int left = layout.nodes().size() - leaving.size();
         if (left < layout.replicas()) {
-            throw new RefusedException(
-                    Refusal.of(
-                            ErrorCode.WOULD_LOSE_REDUNDANCY,
-                            "nothing was changed: %d nodes would be left for %d replicas;"
-                                            .formatted(left, layout.replicas())
-                                    + " add a node first, or use 'ridgeline node replace'"));
+            throw RefusedException.of(
+                    ErrorCode.WOULD_LOSE_REDUNDANCY,
+                    "nothing was changed: %d nodes would be left for %d replicas;"
+                                    .formatted(left, layout.replicas())
+                            + " add a node first, or use 'ridgeline node replace'");
         }
         return leaving.isEmpty() ? layout : Balancer.complete(withNodes(List.of(), leaving));
     }
@@ -188,7 +185,7 @@ final class LayoutPlanner {
 
     private static List<NodeId> nodes(List<String> names) {
         if (names.isEmpty()) {
-            throw new RefusedException(Refusal.invalid("nodes", "is empty"));
+            throw RefusedException.invalid("nodes", "is empty");
         }
         return names.stream().distinct().map(name -> node("nodes", name)).toList();
     }
@@ -197,14 +194,13 @@ final class LayoutPlanner {
         try {
             return new NodeId(name);
         } catch (IllegalArgumentException _) {
-            throw new RefusedException(
-                    Refusal.invalid(field, "a name has 1 to 63 characters of a-z A-Z 0-9 . _ -"));
+            throw RefusedException.invalid(
+                    field, "a name has 1 to 63 characters of a-z A-Z 0-9 . _ -");
         }
     }
 
     /// {@return the error for a change that is not possible now}
     static RefusedException refused(String reason) {
-        return new RefusedException(
-                Refusal.of(ErrorCode.COMMAND_REFUSED, "nothing was changed: " + reason));
+        return RefusedException.of(ErrorCode.COMMAND_REFUSED, "nothing was changed: " + reason);
     }
 }

@@ -13,7 +13,6 @@ import io.ridgeline.runtime.cluster.ClusterRecord;
 import io.ridgeline.runtime.cluster.Peers;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.NodeContext;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.ShardLoop;
@@ -280,10 +279,9 @@ public final class LayoutService {
             after = after.withNextVersion(system.published().history());
             if (!request.getDryRun()) {
                 if (!stream.append(after, tail)) {
-                    throw new RefusedException(
-                            Refusal.of(
-                                    ErrorCode.NOT_READY,
-                                    "another change of the layout came first; try again"));
+                    throw RefusedException.of(
+                            ErrorCode.NOT_READY,
+                            "another change of the layout came first; try again");
                 }
                 adopt(after);
             }
@@ -315,11 +313,10 @@ public final class LayoutService {
                     system.published().history() > 0
                             && Collections.disjoint(layout.nodesOf(partition), running);
             if (replicas.logVersion(partition) == 0 && !isLost) {
-                throw new RefusedException(
-                        Refusal.of(
-                                ErrorCode.NOT_READY,
-                                "no node reports the log of partition %s; start %s, and try again"
-                                        .formatted(partition, layout.nodesOf(partition))));
+                throw RefusedException.of(
+                        ErrorCode.NOT_READY,
+                        "no node reports the log of partition %s; start %s, and try again"
+                                .formatted(partition, layout.nodesOf(partition)));
             }
         }
     }
@@ -336,10 +333,8 @@ public final class LayoutService {
         }
         if (!system.isLocal()) {
             system.loop().found(system.id(), List.of(self));
-            throw new RefusedException(
-                    Refusal.of(
-                            ErrorCode.NOT_READY,
-                            "the system partition is being opened; try again"));
+            throw RefusedException.of(
+                    ErrorCode.NOT_READY, "the system partition is being opened; try again");
         }
     }
 }

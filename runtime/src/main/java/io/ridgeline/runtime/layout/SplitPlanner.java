@@ -10,7 +10,6 @@ import io.ridgeline.engine.lineage.SlotSet;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.cluster.ClusterRecord;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -64,7 +63,7 @@ final class SplitPlanner {
         PartitionId first = existing(request.getFirst());
         PartitionId second = existing(request.getSecond());
         if (first.equals(second)) {
-            throw new RefusedException(Refusal.invalid("second", "is the same partition as first"));
+            throw RefusedException.invalid("second", "is the same partition as first");
         }
         for (PartitionId child : layout.lineage().childrenOf(first)) {
             if (Set.copyOf(layout.lineage().parentsOf(child)).equals(Set.of(first, second))) {
@@ -151,14 +150,11 @@ final class SplitPlanner {
 
     private PartitionId unused(String field, int number) {
         if (number <= highestNumber() || number >= NUMBER_MAX) {
-            throw new RefusedException(
-                    Refusal.invalid(
-                            field,
-                            "is %s; use a number above %d and below %d"
-                                    .formatted(
-                                            Integer.toUnsignedString(number),
-                                            highestNumber(),
-                                            NUMBER_MAX)));
+            throw RefusedException.invalid(
+                    field,
+                    "is %s; use a number above %d and below %d"
+                            .formatted(
+                                    Integer.toUnsignedString(number), highestNumber(), NUMBER_MAX));
         }
         return new PartitionId(number);
     }

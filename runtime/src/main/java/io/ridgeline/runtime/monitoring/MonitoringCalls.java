@@ -125,12 +125,11 @@ public final class MonitoringCalls {
             try {
                 locks.addAll(loop.locks().orTimeout(SHARD_SECONDS, TimeUnit.SECONDS).join());
             } catch (CompletionException _) {
-                throw new RefusedException(
-                        Refusal.of(
-                                ErrorCode.NOT_READY,
-                                "bucket "
-                                        + loop.bucketNumber()
-                                        + " does not answer; see 'ridgeline health'"));
+                throw RefusedException.of(
+                        ErrorCode.NOT_READY,
+                        "bucket "
+                                + loop.bucketNumber()
+                                + " does not answer; see 'ridgeline health'");
             }
         }
         long now = System.nanoTime();

@@ -10,7 +10,6 @@ import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.backup.BackupCalls;
 import io.ridgeline.runtime.config.NodeVersion;
 import io.ridgeline.runtime.context.RunningNode;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.spi.NodeId;
@@ -48,10 +47,9 @@ final class StatusReport {
                 .orTimeout(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                 .handle((_, failure) -> {
                     if (failure != null) {
-                        throw new RefusedException(
-                                Refusal.of(
-                                        ErrorCode.NOT_READY,
-                                        "a bucket does not respond; its disk may be stalled"));
+                        throw RefusedException.of(
+                                ErrorCode.NOT_READY,
+                                "a bucket does not respond; its disk may be stalled");
                     }
                     SortedMap<PartitionId, PartitionStatus> all = new TreeMap<>();
                     buckets.forEach(each -> all.putAll(each.join()));

@@ -9,7 +9,6 @@ import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.Positions;
 import io.ridgeline.runtime.read.position.ReadIndexes;
 import io.ridgeline.runtime.read.position.ReadRefusals;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.RecordedEventWriter;
@@ -87,8 +86,8 @@ final class EventLookupReading implements Reading {
                 throw unreadable;
             }
         }
-        throw new RefusedException(
-                Refusal.of(ErrorCode.NOT_FOUND, "no event " + id, Map.of("id", id.toString())));
+        throw RefusedException.of(
+                ErrorCode.NOT_FOUND, "no event " + id, Map.of("id", id.toString()));
     }
 
     /// Makes the call wait, in the partitions that it searches, until this replica has all events

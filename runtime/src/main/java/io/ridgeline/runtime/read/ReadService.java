@@ -17,7 +17,6 @@ import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.listing.StreamListing;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndexes;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.wire.EncodedMessage;
@@ -25,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /// The entry point for reads. A small thread pool serves any number of calls, because a call that
 /// waits for its client or for another node does not hold a thread. Thread-safe.
@@ -81,9 +81,7 @@ public final class ReadService {
             ServerCall<ReadPartitionRequest, EncodedMessage> call, long callDeadlineNanos) {
         return call(
                 call,
-                (request, context) ->
-                        new EventsReading(
-                                readIndexes, partitions, () -> planner.plan(request), context),
+                (request, context) -> events(() -> planner.plan(request), context),
                 callDeadlineNanos);
     }
 
@@ -92,9 +90,7 @@ public final class ReadService {
             ServerCall<ReadAllRequest, EncodedMessage> call, long callDeadlineNanos) {
         return call(
                 call,
-                (request, context) ->
-                        new EventsReading(
-                                readIndexes, partitions, () -> planner.plan(request), context),
+                (request, context) -> events(() -> planner.plan(request), context),
                 callDeadlineNanos);
     }
 
@@ -142,17 +138,14 @@ public final class ReadService {
             case BOUNDS -> boundsReading(read.getBounds(), context);
             case REQUEST_NOT_SET ->
                     _ -> {
-                        throw new RefusedException(
-                                Refusal.invalid(
-                                        "reads.request", "set stream, query, event or bounds"));
+                        throw RefusedException.invalid(
+                                "reads.request", "set stream, query, event or bounds");
                     };
         };
     }
 
     private Reading streamReading(ReadStreamRequest request, ReadContext context) {
-        return new EventsReading(
-                readIndexes,
-                partitions,
+        return events(
                 () -> {
                     context.access().requireStream(request.getStream());
                     return planner.plan(request);
@@ -161,7 +154,11 @@ public final class ReadService {
     }
 
     private Reading queryReading(ReadQueryRequest request, ReadContext context) {
-        return new EventsReading(readIndexes, partitions, () -> planner.plan(request), context);
+        return events(() -> planner.plan(request), context);
+    }
+
+    private Reading events(Supplier<ReadPlan> plan, ReadContext context) {
+        return new EventsReading(readIndexes, partitions, plan, context);
     }
 
     private Reading eventReading(GetEventRequest request, ReadContext context) {

@@ -133,11 +133,10 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
         try {
             reads = ShortReadsRequest.parseFrom(message).getReadsList();
         } catch (InvalidProtocolBufferException e) {
-            throw new RefusedException(
-                    Refusal.invalid("message", "cannot be parsed: " + e.getMessage()));
+            throw RefusedException.invalid("message", "cannot be parsed: " + e.getMessage());
         }
         if (reads.isEmpty()) {
-            throw new RefusedException(Refusal.invalid("reads", "is empty"));
+            throw RefusedException.invalid("reads", "is empty");
         } else if (reads.size() > READS_MAX) {
             throw new RefusedException(
                     Refusal.tooLarge("reads", "fixed", "count", reads.size(), READS_MAX));

@@ -1,5 +1,8 @@
 package io.ridgeline.runtime.refusal;
 
+import io.ridgeline.api.v1.ErrorCode;
+import java.util.Map;
+
 /// Thrown to end the processing of a request with an error for its client.
 public final class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -22,5 +25,16 @@ public final class RefusedException extends RuntimeException {
     /// {@return the exception for [Refusal#invalid]}
     public static RefusedException invalid(String field, String problem) {
         return new RefusedException(Refusal.invalid(field, problem));
+    }
+
+    /// {@return the exception for an error without metadata}
+    public static RefusedException of(ErrorCode code, String message) {
+        return of(code, message, Map.of());
+    }
+
+    /// {@return the exception for an error with metadata}
+    public static RefusedException of(
+            ErrorCode code, String message, Map<String, String> metadata) {
+        return new RefusedException(Refusal.of(code, message, metadata));
     }
 }

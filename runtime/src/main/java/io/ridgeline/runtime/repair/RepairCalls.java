@@ -65,8 +65,8 @@ public final class RepairCalls {
                     case RETURN -> AdminCommand.ChangeReplica.Action.RETURN;
                     case REBUILD -> AdminCommand.ChangeReplica.Action.REBUILD;
                     case ACTION_UNSPECIFIED, UNRECOGNIZED ->
-                            throw new RefusedException(
-                                    Refusal.invalid("action", "must be DRAIN, RETURN or REBUILD"));
+                            throw RefusedException.invalid(
+                                    "action", "must be DRAIN, RETURN or REBUILD");
                 };
         commands.requireLocal(partition);
         return commands.execute(
@@ -196,15 +196,14 @@ public final class RepairCalls {
         try {
             return new NodeId(name);
         } catch (IllegalArgumentException _) {
-            throw new RefusedException(Refusal.invalid("node", "is not the name of a node"));
+            throw RefusedException.invalid("node", "is not the name of a node");
         }
     }
 
     private static LogPosition position(LogEnd end) {
         if (end.getIndex() <= 0 || end.getEpoch() <= 0) {
-            throw new RefusedException(
-                    Refusal.invalid(
-                            "expected_end", "must be the end of the log, as GetStatus reports it"));
+            throw RefusedException.invalid(
+                    "expected_end", "must be the end of the log, as GetStatus reports it");
         }
         return new LogPosition(end.getIndex(), end.getEpoch());
     }

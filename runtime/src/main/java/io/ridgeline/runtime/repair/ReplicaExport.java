@@ -7,7 +7,6 @@ import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.runtime.access.InternalStreams;
 import io.ridgeline.runtime.command.CommandRefusals;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.ProtoOutput;
@@ -105,10 +104,9 @@ final class ReplicaExport {
         try {
             return answer.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).join();
         } catch (CompletionException _) {
-            throw new RefusedException(
-                    Refusal.of(
-                            ErrorCode.NOT_READY,
-                            "the bucket of the replica does not respond; see 'ridgeline health'"));
+            throw RefusedException.of(
+                    ErrorCode.NOT_READY,
+                    "the bucket of the replica does not respond; see 'ridgeline health'");
         }
     }
 }

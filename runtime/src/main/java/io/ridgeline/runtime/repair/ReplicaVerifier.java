@@ -4,7 +4,6 @@ import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.VerifyReplicaRequest;
 import io.ridgeline.api.v1.VerifyReplicaResponse;
 import io.ridgeline.engine.state.PartitionView;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.ShardLoop;
@@ -32,9 +31,8 @@ public final class ReplicaVerifier {
     public static VerifyReplicaResponse verify(Partition partition, VerifyReplicaRequest request) {
         long after = request.getAfter().getIndex();
         if (after < 0 || after > request.getLastIndex()) {
-            throw new RefusedException(
-                    Refusal.invalid(
-                            "last_index", "must be from the index of the cursor to 2^63 - 1"));
+            throw RefusedException.invalid(
+                    "last_index", "must be from the index of the cursor to 2^63 - 1");
         }
         PartitionView view = partition.published();
         requireConfirmed(partition, request.getLastIndex());
@@ -59,18 +57,17 @@ public final class ReplicaVerifier {
                     e.kind() == StorageException.Kind.DAMAGED
                             ? ErrorCode.DAMAGED
                             : ErrorCode.NOT_READY;
-            throw new RefusedException(Refusal.of(code, String.valueOf(e.getMessage())));
+            throw RefusedException.of(code, String.valueOf(e.getMessage()));
         }
     }
 
     private static void requireConfirmed(Partition partition, long index) {
         long confirmed = partition.published().watermark().index();
         if (confirmed < index) {
-            throw new RefusedException(
-                    Refusal.of(
-                            ErrorCode.NOT_READY,
-                            "this replica is confirmed up to entry %d, not %d; wait until it has caught up"
-                                    .formatted(confirmed, index)));
+            throw RefusedException.of(
+                    ErrorCode.NOT_READY,
+                    "this replica is confirmed up to entry %d, not %d; wait until it has caught up"
+                            .formatted(confirmed, index));
         }
     }
 

@@ -2,7 +2,6 @@ package io.ridgeline.runtime.schema;
 
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Schema;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.schema.InvalidSchemaException;
 import io.ridgeline.spi.schema.ParsedSchema;
@@ -31,15 +30,14 @@ final class RegisteredSchema {
             try {
                 schema = formats.parse(stored);
             } catch (InvalidSchemaException e) {
-                throw new RefusedException(
-                        Refusal.of(
-                                ErrorCode.NOT_READY,
-                                "this node cannot use schema %d of type %s (%s); install the same plugin %s on all nodes"
-                                        .formatted(
-                                                stored.getSchemaId(),
-                                                stored.getType(),
-                                                e.getMessage(),
-                                                stored.getFormat())));
+                throw RefusedException.of(
+                        ErrorCode.NOT_READY,
+                        "this node cannot use schema %d of type %s (%s); install the same plugin %s on all nodes"
+                                .formatted(
+                                        stored.getSchemaId(),
+                                        stored.getType(),
+                                        e.getMessage(),
+                                        stored.getFormat()));
             }
             parsed = new SoftReference<>(schema);
         }

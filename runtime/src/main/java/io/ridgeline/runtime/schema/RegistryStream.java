@@ -135,6 +135,6 @@ final class RegistryStream {
     }
 
     private static RefusedException notReady(String reason) {
-        return new RefusedException(Refusal.of(ErrorCode.NOT_READY, reason));
+        return RefusedException.of(ErrorCode.NOT_READY, reason);
     }
 }

@@ -104,10 +104,9 @@ public final class SchemaCommands {
         try {
             return formats.parse(schema);
         } catch (InvalidSchemaException e) {
-            throw new RefusedException(
-                    Refusal.invalid(
-                            "definition",
-                            "is not valid %s: %s".formatted(schema.getFormat(), e.getMessage())));
+            throw RefusedException.invalid(
+                    "definition",
+                    "is not valid %s: %s".formatted(schema.getFormat(), e.getMessage()));
         }
     }
 
@@ -135,22 +134,21 @@ public final class SchemaCommands {
 
     private static void requireNext(String type, int id, int lastId) {
         if (id != lastId + 1) {
-            throw new RefusedException(
-                    Refusal.of(
-                            ErrorCode.VERSION_CONFLICT,
-                            "%s; the next id of type %s is %d, see 'ridgeline schema list'"
-                                    .formatted(
-                                            id > 0 && id <= lastId
-                                                    ? "another schema has the id " + id
-                                                    : "the id "
-                                                            + Integer.toUnsignedString(id)
-                                                            + " would leave a gap",
-                                            type,
-                                            lastId + 1),
-                            Map.of(
-                                    "type", type,
-                                    "expected", Integer.toUnsignedString(id - 1),
-                                    "current_version", Integer.toString(lastId))));
+            throw RefusedException.of(
+                    ErrorCode.VERSION_CONFLICT,
+                    "%s; the next id of type %s is %d, see 'ridgeline schema list'"
+                            .formatted(
+                                    id > 0 && id <= lastId
+                                            ? "another schema has the id " + id
+                                            : "the id "
+                                                    + Integer.toUnsignedString(id)
+                                                    + " would leave a gap",
+                                    type,
+                                    lastId + 1),
+                    Map.of(
+                            "type", type,
+                            "expected", Integer.toUnsignedString(id - 1),
+                            "current_version", Integer.toString(lastId)));
         }
     }
 
@@ -202,10 +200,9 @@ public final class SchemaCommands {
                 case COMPATIBILITY_FULL -> new Checks(true, true, 1);
                 case COMPATIBILITY_FULL_TRANSITIVE -> new Checks(true, true, Integer.MAX_VALUE);
                 case COMPATIBILITY_UNSPECIFIED, UNRECOGNIZED ->
-                        throw new RefusedException(
-                                Refusal.of(
-                                        ErrorCode.NOT_READY,
-                                        "a later release has set the compatibility; upgrade this node"));
+                        throw RefusedException.of(
+                                ErrorCode.NOT_READY,
+                                "a later release has set the compatibility; upgrade this node");
             };
         }
     }
@@ -234,15 +231,14 @@ public final class SchemaCommands {
                         .replace("COMPATIBILITY_", "")
                         .replace('_', '-')
                         .toLowerCase(Locale.ROOT);
-        return new RefusedException(
-                Refusal.of(
-                        ErrorCode.SCHEMA_INCOMPATIBLE,
-                        "type %s needs %s compatibility, but %s; change the schema, or the rule with 'ridgeline schema compatibility'"
-                                .formatted(old.getType(), name, problem),
-                        Map.of(
-                                "type", old.getType(),
-                                "compatibility", name,
-                                "schema_id", Integer.toString(old.getSchemaId()))));
+        return RefusedException.of(
+                ErrorCode.SCHEMA_INCOMPATIBLE,
+                "type %s needs %s compatibility, but %s; change the schema, or the rule with 'ridgeline schema compatibility'"
+                        .formatted(old.getType(), name, problem),
+                Map.of(
+                        "type", old.getType(),
+                        "compatibility", name,
+                        "schema_id", Integer.toString(old.getSchemaId())));
     }
 
     /// Sets or removes a rule.
@@ -308,13 +304,10 @@ public final class SchemaCommands {
         }
         RegisteredSchema schema = state.find(type, request.getSchemaId());
         if (schema == null) {
-            throw new RefusedException(
-                    Refusal.of(
-                            ErrorCode.NOT_FOUND,
-                            "type %s has no schema %s; see 'ridgeline schema list'"
-                                    .formatted(
-                                            type,
-                                            Integer.toUnsignedString(request.getSchemaId()))));
+            throw RefusedException.of(
+                    ErrorCode.NOT_FOUND,
+                    "type %s has no schema %s; see 'ridgeline schema list'"
+                            .formatted(type, Integer.toUnsignedString(request.getSchemaId())));
         }
         return response.addSchemas(schema.stored()).build();
     }
@@ -349,14 +342,12 @@ public final class SchemaCommands {
 
     private static void require(boolean holds, String field, String problem) {
         if (!holds) {
-            throw new RefusedException(Refusal.invalid(field, problem));
+            throw RefusedException.invalid(field, problem);
         }
     }
 
     private static RefusedException contended() {
-        return new RefusedException(
-                Refusal.of(
-                        ErrorCode.NOT_READY,
-                        "other changes of the schema registry came first; try again"));
+        return RefusedException.of(
+                ErrorCode.NOT_READY, "other changes of the schema registry came first; try again");
     }
 }

@@ -4,7 +4,6 @@ import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.api.v1.Subscriber;
 import io.ridgeline.runtime.access.CallAccess;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.NodeId;
@@ -57,12 +56,11 @@ public final class SubscriberProgress {
         String name = request.getName();
         if (name.codePointCount(0, name.length()) > NAME_LENGTH_MAX
                 || name.chars().anyMatch(Character::isISOControl)) {
-            throw new RefusedException(
-                    Refusal.invalid(
-                            "name",
-                            "must have at most "
-                                    + NAME_LENGTH_MAX
-                                    + " characters, and no control characters"));
+            throw RefusedException.invalid(
+                    "name",
+                    "must have at most "
+                            + NAME_LENGTH_MAX
+                            + " characters, and no control characters");
         }
         this.partitions = partitions;
         this.isBlocked = isBlocked;

@@ -67,12 +67,11 @@ public final class Subscriptions {
     /// @throws RefusedException if too many are open
     void register(SubscribeCall call, SubscriptionPlan plan, SubscriberProgress progress) {
         if (subscriptions.size() >= subscriptionsMax) {
-            throw new RefusedException(
-                    Refusal.of(
-                            ErrorCode.OVERLOADED,
-                            "there are "
-                                    + subscriptionsMax
-                                    + " subscriptions already (ridgeline.limits.subscriptions)"));
+            throw RefusedException.of(
+                    ErrorCode.OVERLOADED,
+                    "there are "
+                            + subscriptionsMax
+                            + " subscriptions already (ridgeline.limits.subscriptions)");
         }
         subscriptions.put(call, progress);
         if (progress.progressId() != 0) {

@@ -71,7 +71,7 @@ public final class NameParser {
         }
         in.leave(outer);
         if (key.isEmpty()) {
-            throw new RefusedException(Refusal.invalid(keyField, "is empty"));
+            throw RefusedException.invalid(keyField, "is empty");
         }
         return new Tag(key, value);
     }
@@ -98,12 +98,11 @@ public final class NameParser {
     private String unreservedName(String field, String limit, int max, int length) {
         String name = text(field, limit, max, length);
         if (!name.isEmpty() && name.charAt(0) == '$') {
-            throw new RefusedException(
-                    Refusal.invalid(
-                            field,
-                            "\""
-                                    + name
-                                    + "\" begins with $, which is reserved for the system; choose another name"));
+            throw RefusedException.invalid(
+                    field,
+                    "\""
+                            + name
+                            + "\" begins with $, which is reserved for the system; choose another name");
         }
         return name;
     }
@@ -120,7 +119,7 @@ public final class NameParser {
         try {
             return decode(length);
         } catch (InvalidTextException e) {
-            throw new RefusedException(Refusal.invalid(field, String.valueOf(e.getMessage())));
+            throw RefusedException.invalid(field, String.valueOf(e.getMessage()));
         }
     }
 

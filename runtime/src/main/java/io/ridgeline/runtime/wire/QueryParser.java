@@ -70,8 +70,7 @@ public final class QueryParser {
             }
         }
         if (types.contains("")) {
-            throw new RefusedException(
-                    Refusal.invalid("query.items.types", "contains an empty type"));
+            throw RefusedException.invalid("query.items.types", "contains an empty type");
         }
         return new Query.Item(types, tags);
     }
@@ -85,7 +84,6 @@ public final class QueryParser {
 
     /// A query means something else without one of its fields.
     private static RefusedException unknown(int field) {
-        return new RefusedException(
-                Refusal.invalid("query", "this server does not know field " + field));
+        return RefusedException.invalid("query", "this server does not know field " + field);
     }
 }

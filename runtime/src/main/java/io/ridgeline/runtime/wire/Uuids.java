@@ -1,7 +1,6 @@
 package io.ridgeline.runtime.wire;
 
 import com.google.protobuf.ByteString;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import java.nio.ByteBuffer;
 import java.util.UUID;
@@ -15,8 +14,8 @@ public final class Uuids {
     /// @throws RefusedException unless it has 16 bytes
     public static UUID parse(String field, ByteBuffer bytes) {
         if (bytes.remaining() != 2 * Long.BYTES) {
-            throw new RefusedException(
-                    Refusal.invalid(field, "has " + bytes.remaining() + " bytes, expected 16"));
+            throw RefusedException.invalid(
+                    field, "has " + bytes.remaining() + " bytes, expected 16");
         }
         return new UUID(bytes.getLong(), bytes.getLong());
     }

@@ -34,11 +34,6 @@ public record StorageOptions(
     static final int SEGMENT_BYTES_MIN = 64 << 10;
     static final int SEGMENT_BYTES_MAX = 1 << 30;
 
-    /// {@return the default sizes}
-    public static StorageOptions defaults() {
-        return new StorageOptions(64 << 20, 2 << 20, 50_000, 100_000);
-    }
-
     static StorageOptions of(ProviderConfig config) {
         return new StorageOptions(
                 (int) size(config, "segment-size", SEGMENT_BYTES_MIN, SEGMENT_BYTES_MAX),

@@ -74,7 +74,7 @@ public final class AuditLog {
     /// @throws RefusedException if the limit is too high
     public CompletableFuture<List<AuditRecord>> list(ListAuditRecordsRequest request) {
         if (Integer.compareUnsigned(request.getLimit(), LIMIT_MAX) > 0) {
-            throw new RefusedException(Refusal.invalid("limit", "must be at most " + LIMIT_MAX));
+            throw RefusedException.invalid("limit", "must be at most " + LIMIT_MAX);
         }
         Predicate<AuditRecord> matches =
                 record ->

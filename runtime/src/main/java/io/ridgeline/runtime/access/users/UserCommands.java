@@ -123,10 +123,9 @@ public final class UserCommands {
     public UserChange rotate(RotateTokenRequest request) {
         long graceSeconds = Integer.toUnsignedLong(request.getGraceSeconds());
         if (graceSeconds > GRACE_MAX.toSeconds()) {
-            throw new RefusedException(
-                    Refusal.invalid("grace_seconds", "must be at most 365 days"));
+            throw RefusedException.invalid("grace_seconds", "must be at most 365 days");
         } else if (request.getTokenHash().isEmpty()) {
-            throw new RefusedException(Refusal.invalid("token_hash", "must not be empty"));
+            throw RefusedException.invalid("token_hash", "must not be empty");
         }
         String name = request.getName();
         requireChangeable();
@@ -242,8 +241,7 @@ public final class UserCommands {
                     }
                 });
         if (!account.canLogIn()) {
-            throw new RefusedException(
-                    Refusal.invalid("user", "needs a token, a certificate or a subject"));
+            throw RefusedException.invalid("user", "needs a token, a certificate or a subject");
         }
         int bytes = replica.users().merge(ManagedUsers.of(name, change)).encode().remaining();
         if (bytes > BYTES_MAX) {
@@ -286,7 +284,7 @@ public final class UserCommands {
         try {
             return account.get();
         } catch (IllegalArgumentException e) {
-            throw new RefusedException(Refusal.invalid("user", String.valueOf(e.getMessage())));
+            throw RefusedException.invalid("user", String.valueOf(e.getMessage()));
         }
     }
 
@@ -297,6 +295,6 @@ public final class UserCommands {
     }
 
     private static RefusedException refuse(ErrorCode code, String message) {
-        return new RefusedException(Refusal.of(code, message));
+        return RefusedException.of(code, message);
     }
 }

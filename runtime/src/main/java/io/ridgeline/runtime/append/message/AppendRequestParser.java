@@ -258,6 +258,6 @@ public final class AppendRequestParser {
     }
 
     private static RefusedException invalid(String field, String problem) {
-        return new RefusedException(Refusal.invalid(field, problem));
+        return RefusedException.invalid(field, problem);
     }
 }

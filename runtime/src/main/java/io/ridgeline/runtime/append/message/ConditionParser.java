@@ -18,7 +18,6 @@ import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.PartitionPosition;
 import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.StreamCondition;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.KeyHashes;
 import io.ridgeline.runtime.wire.NameParser;
@@ -90,11 +89,10 @@ final class ConditionParser {
     /// {@return all conditions, the cheap ones first}
     List<AppendCondition> conditions(String partitionKey) {
         if (keyHashes.stream().anyMatch(hash -> hash != KeyHashes.of(partitionKey))) {
-            throw new RefusedException(
-                    Refusal.of(
-                            ErrorCode.POSITION_INVALID,
-                            "the position of the condition is from a read of another partition key than \"%s\"; give the append the partition key of the read"
-                                    .formatted(partitionKey)));
+            throw RefusedException.of(
+                    ErrorCode.POSITION_INVALID,
+                    "the position of the condition is from a read of another partition key than \"%s\"; give the append the partition key of the read"
+                            .formatted(partitionKey));
         }
         List<AppendCondition> all = new ArrayList<>(expectations.size() + queries.size());
         for (StreamExpectation each : expectations) {
@@ -208,6 +206,6 @@ final class ConditionParser {
     }
 
     private static RefusedException invalid(String field, String problem) {
-        return new RefusedException(Refusal.invalid(field, problem));
+        return RefusedException.invalid(field, problem);
     }
 }

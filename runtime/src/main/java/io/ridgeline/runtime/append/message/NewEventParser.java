@@ -151,6 +151,6 @@ final class NewEventParser {
     }
 
     private static RefusedException invalid(String field, String problem) {
-        return new RefusedException(Refusal.invalid(field, problem));
+        return RefusedException.invalid(field, problem);
     }
 }

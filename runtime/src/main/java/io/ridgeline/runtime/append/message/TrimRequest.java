@@ -6,7 +6,6 @@ import static io.ridgeline.api.v1.Trim.STREAM_FIELD_NUMBER;
 import static io.ridgeline.api.v1.Trim.UP_TO_VERSION_FIELD_NUMBER;
 
 import io.ridgeline.api.wire.ProtoReader;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.NameParser;
 import io.ridgeline.runtime.wire.Uuids;
@@ -55,6 +54,6 @@ record TrimRequest(UUID id, String stream, long lastVersion, long keepLast) {
     }
 
     private static RefusedException invalid(String problem) {
-        return new RefusedException(Refusal.invalid("trim", problem));
+        return RefusedException.invalid("trim", problem);
     }
 }

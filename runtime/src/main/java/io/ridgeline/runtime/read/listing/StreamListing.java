@@ -51,10 +51,9 @@ public final class StreamListing {
         static PageToken parse(String text) {
             Matcher token = FORMAT.matcher(text.isEmpty() ? "0:0" : text);
             if (!token.matches()) {
-                throw new RefusedException(
-                        Refusal.invalid(
-                                "page_token",
-                                "is not that of a response; leave it empty for the first page"));
+                throw RefusedException.invalid(
+                        "page_token",
+                        "is not that of a response; leave it empty for the first page");
             }
             PartitionId owner = new PartitionId(Integer.parseInt(token.group(1)));
             return new PageToken(
@@ -90,13 +89,10 @@ public final class StreamListing {
     /// @throws RefusedException if the limit is not valid
     public StreamListing(ListStreamsRequest request, CallAccess access) {
         if (Integer.compareUnsigned(request.getLimit(), LIMIT_MAX) > 0) {
-            throw new RefusedException(
-                    Refusal.invalid(
-                            "limit",
-                            "is %s; use at most %d"
-                                    .formatted(
-                                            Integer.toUnsignedString(request.getLimit()),
-                                            LIMIT_MAX)));
+            throw RefusedException.invalid(
+                    "limit",
+                    "is %s; use at most %d"
+                            .formatted(Integer.toUnsignedString(request.getLimit()), LIMIT_MAX));
         }
         this.request = request;
         this.access = access;
