@@ -119,8 +119,6 @@
     <error-prone.version>2.52.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <forbiddenapis.version>3.11</forbiddenapis.version>
-    <pitest.version>1.30.0</pitest.version>
-    <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <dependency-plugin.version>3.9.0</dependency-plugin.version>
     <exec-plugin.version>3.5.1</exec-plugin.version>
@@ -467,18 +465,6 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
           <version>${shade-plugin.version}</version>
-        </plugin>
-        <plugin>
-          <groupId>org.pitest</groupId>
-          <artifactId>pitest-maven</artifactId>
-          <version>${pitest.version}</version>
-          <dependencies>
-            <dependency>
-              <groupId>org.pitest</groupId>
-              <artifactId>pitest-junit5-plugin</artifactId>
-              <version>${pitest-junit5.version}</version>
-            </dependency>
-          </dependencies>
         </plugin>
       </plugins>
     </pluginManagement>
