@@ -164,9 +164,9 @@ final class EngineEventLogger {
                     warn(
                             "the configured quorum, "
                                     + e.configured()
-                                    + ", has no effect on {}: the quorum of the founding, "
+                                    + ", has no effect on {}: the stored one, "
                                     + e.logged()
-                                    + ", stays in use");
+                                    + ", stays in use; 'ridgeline partition quorum' changes it");
             case EngineEvent.Paused e ->
                     warn(
                             "this process was paused for "

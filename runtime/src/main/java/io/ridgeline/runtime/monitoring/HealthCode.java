@@ -22,7 +22,9 @@ enum HealthCode {
     NODE_UNREACHABLE(
             false,
             "Start the node or repair the network. If it is lost for good, run 'ridgeline node replace'."),
-    QUORUM_REDUCED(false, "Start or replace the missing nodes."),
+    QUORUM_REDUCED(
+            false,
+            "Start or replace the missing nodes, or raise the write quorum with 'ridgeline partition quorum'."),
     REPLICA_LAGGING(
             false, "Check the disk and the log of this node, then run 'ridgeline partition sync'."),
     CONFIRMATION_GAP(
