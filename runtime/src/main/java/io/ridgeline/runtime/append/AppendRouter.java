@@ -19,7 +19,6 @@ import io.ridgeline.spi.event.Transaction;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -211,9 +210,6 @@ final class AppendRouter {
     }
 
     static Refusal overloaded(PartitionId partition) {
-        return Refusal.overloaded(
-                "memory for appends",
-                RETRY_AFTER_MILLIS,
-                Map.of("partition", partition.toString()));
+        return Refusal.overloaded("memory for appends", RETRY_AFTER_MILLIS).in(partition);
     }
 }

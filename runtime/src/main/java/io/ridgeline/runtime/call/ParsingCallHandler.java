@@ -6,8 +6,10 @@ import com.google.protobuf.Parser;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.stub.ServerCalls;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.wire.EncodedMessage;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /// Parses requests in the call handler, where a malformed one can be refused with a reason. If a
@@ -22,6 +24,22 @@ public final class ParsingCallHandler<Q extends MessageLite>
             Function<ServerCall<Q, EncodedMessage>, ServerCall.Listener<Q>> calls) {
         this.parser = parser;
         this.calls = calls;
+    }
+
+    /// {@return the handler of a method that answers at once}
+    ///
+    /// @param answer may throw [RefusedException]
+    public static <Q extends MessageLite> ParsingCallHandler<Q> unary(
+            Parser<Q> parser, Function<Q, MessageLite> answer) {
+        ServerCallHandler<Q, EncodedMessage> handler =
+                ServerCalls.asyncUnaryCall((request, observer) ->
+                        Answers.answer(
+                                observer,
+                                () ->
+                                        CompletableFuture.completedFuture(
+                                                EncodedMessage.of(
+                                                        answer.apply(request).toByteArray()))));
+        return new ParsingCallHandler<>(parser, call -> handler.startCall(call, new Metadata()));
     }
 
     // Only listeners receive requests, so the request type of the call object does not matter.

@@ -10,7 +10,6 @@ import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.wire.ByteArrayMarshaller;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -127,7 +126,7 @@ public final class RequestLimiter extends ServerStreamTracer.Factory implements 
 
     /// {@return the refusal of requests for which there is no memory}
     public static Refusal overloaded() {
-        return Refusal.overloaded("memory for requests", RETRY_AFTER_MILLIS, Map.of());
+        return Refusal.overloaded("memory for requests", RETRY_AFTER_MILLIS);
     }
 
     /// Hides requests from calls that were refused, and releases the memory of requests that the

@@ -7,7 +7,6 @@ import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +110,7 @@ public final class CommandRefusals {
     }
 
     private static Refusal of(ErrorCode code, PartitionId partition, String message) {
-        return Refusal.of(code, message, Map.of("partition", partition.toString()));
+        return Refusal.of(code, message).in(partition);
     }
 
     private static Refusal elsewhere(

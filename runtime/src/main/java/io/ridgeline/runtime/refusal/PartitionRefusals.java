@@ -5,41 +5,34 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 
 /// The errors about a partition that appends, reads and commands share.
 public final class PartitionRefusals {
     private PartitionRefusals() {}
 
     /// {@return the error for a request that a lock holds up}
-    public static Refusal locked(String subject, SortedMap<String, String> metadata) {
-        return new Refusal(
+    public static Refusal locked(String subject) {
+        return Refusal.of(
                 ErrorCode.LOCKED,
                 subject
-                        + " waits for the outcome of a transaction; try again, or see 'ridgeline transaction list'",
-                metadata);
+                        + " waits for the outcome of a transaction; try again, or see 'ridgeline transaction list'");
     }
 
     /// {@return the error for a request to a node whose circuit breaker is open}
     public static Refusal circuitOpen(
             PartitionId partition, NodeId coordinator, long retryAfterMillis, Addresses addresses) {
-        SortedMap<String, String> metadata = addresses.hint(coordinator);
-        metadata.put("partition", partition.toString());
-        metadata.put("retry_after_millis", Long.toString(Math.max(1, retryAfterMillis)));
-        return new Refusal(
-                ErrorCode.CIRCUIT_OPEN,
-                "node %s, which coordinates partition %s, does not answer this node;"
-                                .formatted(coordinator, partition)
-                        + " nothing was written, try again later or at another node",
-                metadata);
+        return Refusal.of(
+                        ErrorCode.CIRCUIT_OPEN,
+                        "node %s, which coordinates partition %s, does not answer this node; nothing was written, try again later or at another node"
+                                .formatted(coordinator, partition),
+                        addresses.hint(coordinator))
+                .in(partition)
+                .with("retry_after_millis", Math.max(1, retryAfterMillis));
     }
 
     /// {@return the error for a partition that does not exist}
     public static Refusal unknown(PartitionId partition) {
-        return Refusal.of(
-                ErrorCode.NOT_FOUND,
-                "no partition " + partition,
-                Map.of("partition", partition.toString()));
+        return Refusal.of(ErrorCode.NOT_FOUND, "no partition " + partition).in(partition);
     }
 
     /// {@return the error for a partition that has no replica on this node}
@@ -54,14 +47,9 @@ public final class PartitionRefusals {
                                 .filter(address -> !address.isEmpty())
                                 .toList());
         return Refusal.of(
-                ErrorCode.NOT_REPLICA,
-                "partition " + partition + " is not on this node; ask one of " + names,
-                Map.of(
-                        "partition",
-                        partition.toString(),
-                        "replicas",
-                        names,
-                        "replica_addresses",
-                        known));
+                        ErrorCode.NOT_REPLICA,
+                        "partition " + partition + " is not on this node; ask one of " + names,
+                        Map.of("replicas", names, "replica_addresses", known))
+                .in(partition);
     }
 }

@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.ridgeline.api.v1.Error;
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.Collections;
 import java.util.Map;
@@ -83,17 +84,14 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
     }
 
     /// {@return the error for a request that exceeds a limit on queued work}
-    public static Refusal overloaded(
-            String limit, long retryAfterMillis, Map<String, String> metadata) {
-        SortedMap<String, String> all = new TreeMap<>(metadata);
-        all.put("limit", limit);
-        all.put("retry_after_millis", Long.toString(Math.max(1, retryAfterMillis)));
-        return new Refusal(
-                ErrorCode.OVERLOADED,
-                "the node is overloaded (limit: "
-                        + limit
-                        + "); nothing was written, try again later",
-                all);
+    public static Refusal overloaded(String limit, long retryAfterMillis) {
+        return of(
+                        ErrorCode.OVERLOADED,
+                        "the node is overloaded (limit: "
+                                + limit
+                                + "); nothing was written, try again later")
+                .with("limit", limit)
+                .with("retry_after_millis", Math.max(1, retryAfterMillis));
     }
 
     /// {@return the error for a read that the storage could not serve}
@@ -103,6 +101,23 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
                         ? ErrorCode.DAMAGED
                         : ErrorCode.NOT_READY,
                 String.valueOf(failure.getMessage()));
+    }
+
+    /// {@return this error with a further detail}
+    public Refusal with(String key, Object value) {
+        return with(Map.of(key, value.toString()));
+    }
+
+    /// {@return this error with further details}
+    public Refusal with(Map<String, String> details) {
+        SortedMap<String, String> all = new TreeMap<>(metadata);
+        all.putAll(details);
+        return new Refusal(code, message, all);
+    }
+
+    /// {@return this error with the partition that it is about}
+    public Refusal in(PartitionId partition) {
+        return with("partition", partition);
     }
 
     /// {@return the error as a part of a response}

@@ -9,7 +9,6 @@ import io.ridgeline.runtime.remote.RemoteNode.Kind;
 import io.ridgeline.runtime.remote.RemoteNode.Outcome;
 import io.ridgeline.spi.PartitionId;
 import io.smallrye.faulttolerance.api.CircuitBreakerState;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -41,10 +40,8 @@ public final class ForwardedAppend {
     public @Nullable Refusal admit(Addresses addresses) {
         if (!target.tryAcquireAppend()) {
             target.recordOutcome(Kind.APPEND, Outcome.OVERLOADED);
-            return Refusal.overloaded(
-                    "ridgeline.fault-tolerance.appends",
-                    RETRY_AFTER_MILLIS,
-                    Map.of("partition", partition.toString()));
+            return Refusal.overloaded("ridgeline.fault-tolerance.appends", RETRY_AFTER_MILLIS)
+                    .in(partition);
         }
         // The answer cannot exist yet, so a completed stage means that the circuit breaker refused.
         boolean isAdmitted =

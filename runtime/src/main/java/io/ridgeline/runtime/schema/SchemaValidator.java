@@ -130,8 +130,7 @@ public final class SchemaValidator implements AppendCheck {
                         .mapToLong(each -> (long) each.bytes() + APPEND_OVERHEAD_BYTES)
                         .sum();
         if (!memory.tryTake(bytes)) {
-            Refusal overloaded =
-                    Refusal.overloaded("memory for appends", RETRY_AFTER_MILLIS, Map.of());
+            Refusal overloaded = Refusal.overloaded("memory for appends", RETRY_AFTER_MILLIS);
             return CompletableFuture.completedFuture(
                     appends.stream().map(each -> each.refusedWith(overloaded)).toList());
         }

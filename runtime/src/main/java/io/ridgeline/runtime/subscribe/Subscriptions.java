@@ -2,6 +2,7 @@ package io.ridgeline.runtime.subscribe;
 
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.ReportProgressRequest;
+import io.ridgeline.api.v1.ReportProgressResponse;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.ReadSettings;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -55,11 +56,12 @@ public final class Subscriptions {
     }
 
     /// Notes how far a subscriber has handled its events.
-    public void onProgress(ReportProgressRequest report) {
+    public ReportProgressResponse onProgress(ReportProgressRequest report) {
         SubscriberProgress progress = byProgressId.get(report.getProgressId());
         if (progress != null) {
             progress.onReport(report.getPosition());
         }
+        return ReportProgressResponse.getDefaultInstance();
     }
 
     /// Opens a subscription: it is notified of new events from now on.

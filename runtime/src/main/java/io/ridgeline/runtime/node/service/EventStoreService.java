@@ -1,16 +1,17 @@
 package io.ridgeline.runtime.node.service;
 
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Deadline;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCalls;
-import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetBoundsRequest;
@@ -21,12 +22,11 @@ import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.ReportProgressRequest;
-import io.ridgeline.api.v1.ReportProgressResponse;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.runtime.append.AppendService;
 import io.ridgeline.runtime.call.ParsingCallHandler;
 import io.ridgeline.runtime.context.NodeContext;
-import io.ridgeline.runtime.layout.GetRoutingCall;
+import io.ridgeline.runtime.layout.Routing;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.subscribe.SubscribeService;
@@ -35,6 +35,7 @@ import io.ridgeline.runtime.wire.EncodedMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 
 /// The gRPC service for clients.
 ///
@@ -60,80 +61,57 @@ public final class EventStoreService implements BindableService {
     public ServerServiceDefinition bindService() {
         DefinitionBuilder definition = new DefinitionBuilder(EventStoreGrpc.getServiceDescriptor());
         definition.bind(
-                raw(EventStoreGrpc.getAppendMethod()),
-                (call, headers) -> appends.append(call, callDeadlineNanos()));
+                EventStoreGrpc.getAppendMethod(),
+                (call, _) -> appends.append(call, callDeadlineNanos()));
         definition.bind(
-                raw(EventStoreGrpc.getAppendStreamMethod()),
-                (call, headers) -> appends.appendStream(call, callDeadlineNanos()));
+                EventStoreGrpc.getAppendStreamMethod(),
+                (call, _) -> appends.appendStream(call, callDeadlineNanos()));
         definition.bind(
-                raw(EventStoreGrpc.getAppendAcrossMethod()),
+                EventStoreGrpc.getAppendAcrossMethod(),
                 ServerCalls.asyncUnaryCall((message, response) ->
                         appends.appendAcross(message, callDeadlineNanos(), response)));
         definition.bind(
-                raw(EventStoreGrpc.getReadStreamMethod()),
-                new ParsingCallHandler<>(
-                        ReadStreamRequest.parser(),
-                        call -> reads.readStream(call, callDeadlineNanos())));
+                EventStoreGrpc.getReadStreamMethod(),
+                read(ReadStreamRequest.parser(), reads::readStream));
         definition.bind(
-                raw(EventStoreGrpc.getReadPartitionMethod()),
-                new ParsingCallHandler<>(
-                        ReadPartitionRequest.parser(),
-                        call -> reads.readPartition(call, callDeadlineNanos())));
+                EventStoreGrpc.getReadPartitionMethod(),
+                read(ReadPartitionRequest.parser(), reads::readPartition));
         definition.bind(
-                raw(EventStoreGrpc.getReadAllMethod()),
-                new ParsingCallHandler<>(
-                        ReadAllRequest.parser(), call -> reads.readAll(call, callDeadlineNanos())));
+                EventStoreGrpc.getReadAllMethod(), read(ReadAllRequest.parser(), reads::readAll));
         definition.bind(
-                raw(EventStoreGrpc.getReadQueryMethod()),
-                new ParsingCallHandler<>(
-                        ReadQueryRequest.parser(),
-                        call -> reads.readQuery(call, callDeadlineNanos())));
+                EventStoreGrpc.getReadQueryMethod(),
+                read(ReadQueryRequest.parser(), reads::readQuery));
         definition.bind(
-                raw(EventStoreGrpc.getGetBoundsMethod()),
-                new ParsingCallHandler<>(
-                        GetBoundsRequest.parser(),
-                        call -> reads.getBounds(call, callDeadlineNanos())));
+                EventStoreGrpc.getGetBoundsMethod(),
+                read(GetBoundsRequest.parser(), reads::getBounds));
         definition.bind(
-                raw(EventStoreGrpc.getGetEventMethod()),
-                new ParsingCallHandler<>(
-                        GetEventRequest.parser(),
-                        call -> reads.getEvent(call, callDeadlineNanos())));
+                EventStoreGrpc.getGetEventMethod(),
+                read(GetEventRequest.parser(), reads::getEvent));
+        definition.bind(EventStoreGrpc.getShortReadsMethod(), (call, _) -> reads.shortReads(call));
         definition.bind(
-                raw(EventStoreGrpc.getShortReadsMethod()),
-                (call, headers) -> reads.shortReads(call));
-        definition.bind(
-                raw(EventStoreGrpc.getSubscribeMethod()),
+                EventStoreGrpc.getSubscribeMethod(),
                 new ParsingCallHandler<>(SubscribeRequest.parser(), subscriptions::subscribe));
         definition.bind(
-                raw(EventStoreGrpc.getGetRoutingMethod()),
-                new ParsingCallHandler<>(
-                        GetRoutingRequest.parser(), call -> new GetRoutingCall(call, context)));
+                EventStoreGrpc.getGetRoutingMethod(),
+                ParsingCallHandler.unary(
+                        GetRoutingRequest.parser(), _ -> Routing.describe(context)));
         definition.bind(
-                raw(EventStoreGrpc.getReportProgressMethod()),
-                new ParsingCallHandler<>(
-                        ReportProgressRequest.parser(),
-                        call ->
-                                ServerCalls.asyncUnaryCall(this::reportProgress)
-                                        .startCall(call, new Metadata())));
+                EventStoreGrpc.getReportProgressMethod(),
+                ParsingCallHandler.unary(
+                        ReportProgressRequest.parser(), subscriptions.open()::onProgress));
         return definition.build();
     }
 
-    private void reportProgress(
-            ReportProgressRequest report, StreamObserver<EncodedMessage> observer) {
-        subscriptions.open().onProgress(report);
-        observer.onNext(
-                EncodedMessage.of(ReportProgressResponse.getDefaultInstance().toByteArray()));
-        observer.onCompleted();
+    private static <Q extends MessageLite> ParsingCallHandler<Q> read(
+            Parser<Q> parser,
+            BiFunction<ServerCall<Q, EncodedMessage>, Long, ServerCall.Listener<Q>> calls) {
+        return new ParsingCallHandler<>(parser, call -> calls.apply(call, callDeadlineNanos()));
     }
 
     private static long callDeadlineNanos() {
         Deadline deadline = Context.current().getDeadline();
         long left = deadline == null ? YEAR_NANOS : deadline.timeRemaining(TimeUnit.NANOSECONDS);
         return System.nanoTime() + Math.min(left, YEAR_NANOS);
-    }
-
-    private static MethodDescriptor<byte[], EncodedMessage> raw(MethodDescriptor<?, ?> method) {
-        return method.toBuilder(ByteArrayMarshaller.MARSHALLER, EncodedMessage.MARSHALLER).build();
     }
 
     /// Builds the service definition. Its descriptor must contain the same method objects that are
@@ -148,7 +126,12 @@ public final class EventStoreService implements BindableService {
                             .setSchemaDescriptor(generated.getSchemaDescriptor());
         }
 
-        <Q, R> void bind(MethodDescriptor<Q, R> method, ServerCallHandler<Q, R> handler) {
+        void bind(
+                MethodDescriptor<?, ?> generated,
+                ServerCallHandler<byte[], EncodedMessage> handler) {
+            MethodDescriptor<byte[], EncodedMessage> method =
+                    generated.toBuilder(ByteArrayMarshaller.MARSHALLER, EncodedMessage.MARSHALLER)
+                            .build();
             descriptor.addMethod(method);
             methods.add(ServerMethodDefinition.create(method, handler));
         }

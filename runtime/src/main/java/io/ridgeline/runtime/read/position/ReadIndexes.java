@@ -16,7 +16,6 @@ import io.ridgeline.spi.NodeId;
 import io.smallrye.faulttolerance.api.Guard;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -283,9 +282,9 @@ public final class ReadIndexes {
                         found(
                                 new ReadIndex.Refused(
                                         Refusal.overloaded(
-                                                "ridgeline.fault-tolerance.bounds",
-                                                RETRY_AFTER_MILLIS,
-                                                Map.of("partition", partition.id().toString()))));
+                                                        "ridgeline.fault-tolerance.bounds",
+                                                        RETRY_AFTER_MILLIS)
+                                                .in(partition.id())));
                 case NoAnswerException _ ->
                         repeatAfter(
                                 new ReadIndexResult.TimedOut(

@@ -7,8 +7,6 @@ import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.spi.PartitionId;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 
 /// Translates the reasons why a read failed into errors of the API.
@@ -23,53 +21,43 @@ public final class ReadRefusals {
     ///
     /// @throws IllegalArgumentException if the result is no error
     public static Refusal of(ReadIndexResult result, Addresses addresses) {
-        SortedMap<String, String> metadata = new TreeMap<>();
-        metadata.put("partition", result.partition().toString());
-        return switch (result) {
-            case ReadIndexResult.Ready ready ->
-                    throw new IllegalArgumentException("not refused: " + ready);
-            case ReadIndexResult.NotCoordinator refused -> {
-                metadata.putAll(addresses.hint(refused.coordinator()));
-                yield new Refusal(
-                        ErrorCode.NOT_COORDINATOR,
-                        "this node does not coordinate partition " + refused.partition(),
-                        metadata);
-            }
-            case ReadIndexResult.QuorumUnavailable refused ->
-                    new Refusal(
-                            ErrorCode.QUORUM_UNAVAILABLE,
-                            "partition %s needs %d replicas, but this node reaches %d; try again"
+        PartitionId partition = result.partition();
+        Refusal refusal =
+                switch (result) {
+                    case ReadIndexResult.Ready ready ->
+                            throw new IllegalArgumentException("not refused: " + ready);
+                    case ReadIndexResult.NotCoordinator refused ->
+                            Refusal.of(
+                                    ErrorCode.NOT_COORDINATOR,
+                                    "this node does not coordinate partition " + partition,
+                                    addresses.hint(refused.coordinator()));
+                    case ReadIndexResult.QuorumUnavailable refused ->
+                            Refusal.of(
+                                    ErrorCode.QUORUM_UNAVAILABLE,
+                                    "partition %s needs %d replicas, but this node reaches %d; try again later or at another node, or read with LOCAL consistency"
                                             .formatted(
-                                                    refused.partition(),
+                                                    partition,
                                                     refused.needed(),
-                                                    refused.reachable())
-                                    + " later or at another node, or read with LOCAL consistency",
-                            metadata);
-            case ReadIndexResult.Overloaded refused ->
-                    Refusal.overloaded(
-                            refused.limit(), refused.retryAfterNanos() / NANOS_PER_MILLI, metadata);
-            case ReadIndexResult.TimedOut refused -> {
-                metadata.put("sequence", Long.toString(refused.lastSequence()));
-                metadata.putAll(addresses.hint(refused.coordinator()));
-                yield new Refusal(
-                        ErrorCode.TIMEOUT,
-                        "partition %s is at sequence %d on this node, before the events that must"
-                                        .formatted(refused.partition(), refused.lastSequence())
-                                + " be visible; try again, or ask another node",
-                        metadata);
-            }
-            case ReadIndexResult.OtherHistory refused ->
-                    otherHistory(refused.partition(), refused.history());
-            case ReadIndexResult.UnknownPartition refused ->
-                    PartitionRefusals.unknown(refused.partition());
-            case ReadIndexResult.Locked _ ->
-                    PartitionRefusals.locked("a partition key of the read", metadata);
-            case ReadIndexResult.Stopped refused ->
-                    new Refusal(
-                            ErrorCode.NOT_READY,
-                            "partition " + refused.partition() + " is stopped on this node",
-                            metadata);
-        };
+                                                    refused.reachable()));
+                    case ReadIndexResult.Overloaded refused ->
+                            Refusal.overloaded(
+                                    refused.limit(), refused.retryAfterNanos() / NANOS_PER_MILLI);
+                    case ReadIndexResult.TimedOut refused ->
+                            Refusal.of(
+                                            ErrorCode.TIMEOUT,
+                                            "partition %s is at sequence %d on this node, before the events that must be visible; try again, or ask another node"
+                                                    .formatted(partition, refused.lastSequence()),
+                                            addresses.hint(refused.coordinator()))
+                                    .with("sequence", refused.lastSequence());
+                    case ReadIndexResult.OtherHistory refused ->
+                            otherHistory(partition, refused.history());
+                    case ReadIndexResult.UnknownPartition _ -> PartitionRefusals.unknown(partition);
+                    case ReadIndexResult.Locked _ ->
+                            PartitionRefusals.locked("a partition key of the read");
+                    case ReadIndexResult.Stopped _ ->
+                            notReady(partition, "partition %s is stopped on this node");
+                };
+        return refusal.in(partition);
     }
 
     /// {@return the error for a partition that is temporarily not readable}
@@ -126,11 +114,11 @@ public final class ReadRefusals {
 
     private static Refusal beyondEnd(PartitionId partition, String found) {
         return Refusal.of(
-                ErrorCode.HISTORY_MISMATCH,
-                found
-                        + ": the cluster was created again or restored from an older copy; "
-                        + START_AGAIN,
-                Map.of("partition", partition.toString()));
+                        ErrorCode.HISTORY_MISMATCH,
+                        found
+                                + ": the cluster was created again or restored from an older copy; "
+                                + START_AGAIN)
+                .in(partition);
     }
 
     /// {@return the error for a position that belongs to another cluster}
@@ -149,14 +137,15 @@ public final class ReadRefusals {
     /// {@return the error for a position that belongs to another history of its partition}
     public static Refusal otherHistory(PartitionId partition, int history) {
         return Refusal.of(
-                ErrorCode.HISTORY_MISMATCH,
-                "partition "
-                        + partition
-                        + " is in history "
-                        + history
-                        + ", the position belongs to another: a repair has given up events; "
-                        + START_AGAIN,
-                Map.of("partition", partition.toString(), "history", Integer.toString(history)));
+                        ErrorCode.HISTORY_MISMATCH,
+                        "partition "
+                                + partition
+                                + " is in history "
+                                + history
+                                + ", the position belongs to another: a repair has given up events; "
+                                + START_AGAIN)
+                .in(partition)
+                .with("history", history);
     }
 
     /// {@return the error for a position of an older history that lies beyond the fork}
@@ -167,17 +156,14 @@ public final class ReadRefusals {
             return otherHistory(partition, history);
         }
         return Refusal.of(
-                ErrorCode.HISTORY_MISMATCH,
-                ("partition %s was recovered as a last resort, and the position lies after the fork at sequence %d: discard"
-                                + " everything that was derived from later events, and continue after %s:%d:%d")
-                        .formatted(partition, forkSequence, partition, history, forkSequence),
-                Map.of(
-                        "partition",
-                        partition.toString(),
-                        "history",
-                        Integer.toString(history),
-                        "fork_sequence",
-                        Long.toString(forkSequence)));
+                        ErrorCode.HISTORY_MISMATCH,
+                        ("partition %s was recovered as a last resort, and the position lies after the fork at sequence %d: discard"
+                                        + " everything that was derived from later events, and continue after %s:%d:%d")
+                                .formatted(
+                                        partition, forkSequence, partition, history, forkSequence))
+                .in(partition)
+                .with("history", history)
+                .with("fork_sequence", forkSequence);
     }
 
     /// {@return the error for a partition whose restore is not finished}
@@ -192,22 +178,16 @@ public final class ReadRefusals {
     /// @param sharedSequence the last sequence that both clusters share; -1 if there is none
     public static Refusal afterRestore(PartitionId partition, long sharedSequence) {
         return Refusal.of(
-                ErrorCode.HISTORY_MISMATCH,
-                ("partition %s was restored from a backup up to sequence %d, and the position lies after it: discard"
-                                + " everything that was derived from later events, and continue from an earlier checkpoint")
-                        .formatted(partition, sharedSequence),
-                Map.of(
-                        "partition",
-                        partition.toString(),
-                        "fork_sequence",
-                        Long.toString(sharedSequence)));
+                        ErrorCode.HISTORY_MISMATCH,
+                        ("partition %s was restored from a backup up to sequence %d, and the position lies after it: discard"
+                                        + " everything that was derived from later events, and continue from an earlier checkpoint")
+                                .formatted(partition, sharedSequence))
+                .in(partition)
+                .with("fork_sequence", sharedSequence);
     }
 
     /// @param message has a placeholder for the partition
     private static Refusal notReady(PartitionId partition, String message) {
-        return Refusal.of(
-                ErrorCode.NOT_READY,
-                message.formatted(partition),
-                Map.of("partition", partition.toString()));
+        return Refusal.of(ErrorCode.NOT_READY, message.formatted(partition)).in(partition);
     }
 }
