@@ -68,7 +68,7 @@ public final class NodeContext {
         return stopping;
     }
 
-    /// @throws RefusedException if the node has begun to stop
+    /// Throws [RefusedException] if the node has begun to stop.
     public void requireNotStopping() {
         if (stopping) {
             throw new RefusedException(Refusal.stopping());
