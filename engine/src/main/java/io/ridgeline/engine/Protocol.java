@@ -14,16 +14,16 @@ public final class Protocol {
     /// replicas and forks.
     public static final int MEMBERSHIP_CHANGES = 2;
 
-    /// The first log version whose configuration can contain an [Origin].
+    /// The first log version whose configuration can contain an `Origin`.
     public static final int RESTORES = 2;
 
-    /// The first version in which a node accepts a forwarded [QueryCondition].
+    /// The first version in which a node accepts a forwarded `QueryCondition`.
     public static final int QUERY_CONDITIONS = 3;
 
     /// The first log version that can contain trims and purged events.
     public static final int TRIMS = 3;
 
-    /// The first version with [TransactionStep]s, and with locks in the log.
+    /// The first version with `TransactionStep`s, and with locks in the log.
     public static final int LOCKS = 4;
 
     /// The first version in which partitions can be split and merged.

@@ -11,7 +11,7 @@ import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.state.Origin;
 import org.jspecify.annotations.Nullable;
 
-/// Reserves an unused partition for a [Restore] (B1).
+/// Reserves an unused partition for a `Restore` (B1).
 record BeginRestoreHandler(ReplicaLog log, ConfigurationChanges changes) {
     @Nullable CommandResult handle(BeginRestore command) {
         Configuration latest = log.memberships().latest();

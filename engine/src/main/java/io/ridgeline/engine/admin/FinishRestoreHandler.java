@@ -10,7 +10,7 @@ import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.state.Origin;
 import org.jspecify.annotations.Nullable;
 
-/// Opens a partition to clients once its [Restore] is complete.
+/// Opens a partition to clients once its `Restore` is complete.
 record FinishRestoreHandler(ReplicaLog log, ConfigurationChanges changes) {
     @Nullable CommandResult handle(FinishRestore command) {
         Configuration latest = log.memberships().latest();

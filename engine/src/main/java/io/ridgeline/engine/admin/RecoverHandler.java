@@ -9,7 +9,7 @@ import io.ridgeline.engine.replica.PartitionReplica;
 import io.ridgeline.engine.replica.ReplicaHost;
 import org.jspecify.annotations.Nullable;
 
-/// Starts a [Recovery] if this replica can continue the partition alone.
+/// Starts a `Recovery` if this replica can continue the partition alone.
 record RecoverHandler(PartitionReplica replica, ReplicaLog log, ReplicaHost host) {
     @Nullable CommandResult handle(Recover command) {
         if (replica.recovery().isActive()) {

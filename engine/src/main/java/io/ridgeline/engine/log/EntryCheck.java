@@ -9,7 +9,7 @@ import io.ridgeline.spi.storage.StorageException;
 import java.util.List;
 
 /// Checks the sequence, versions and event ids that the coordinator gave an entry (R-ER-4), as far
-/// as the log of a follower can be read. A mismatch is a [ProtocolViolation].
+/// as the log of a follower can be read. A mismatch is a `ProtocolViolation`.
 record EntryCheck(ReplicaLog log, Ancestry ancestry) {
 
     void check(Entry entry) {

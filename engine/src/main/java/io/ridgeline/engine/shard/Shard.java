@@ -459,7 +459,7 @@ public final class Shard {
         return coordinator != null && peers.isAlive(coordinator) ? coordinator : null;
     }
 
-    /// {@return the number of bytes that the shard uses of its [MemoryShares]}
+    /// {@return the number of bytes that the shard uses of its `MemoryShares`}
     public long bytesInUse() {
         return budgets.recentBytes().usedBytes()
                 + budgets.bufferedBytes().usedBytes()

@@ -28,7 +28,7 @@ public final class ParsingCallHandler<Q extends MessageLite>
 
     /// {@return the handler of a method that answers at once}
     ///
-    /// @param answer may throw [RefusedException]
+    /// @param answer may throw `RefusedException`
     public static <Q extends MessageLite> ParsingCallHandler<Q> unary(
             Parser<Q> parser, Function<Q, MessageLite> answer) {
         ServerCallHandler<Q, EncodedMessage> handler =

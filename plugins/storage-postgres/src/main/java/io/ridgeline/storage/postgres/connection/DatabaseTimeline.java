@@ -10,7 +10,7 @@ import java.util.Set;
 /// standby takes over or a backup is restored. Thread-safe.
 ///
 /// After such a change, committed transactions may be missing, and nothing in the database tells
-/// which ones. A running process has its [KnownCommits]. A new one has the [SyncCounterFile], and
+/// which ones. A running process has its [KnownCommits]. A new one has the `SyncCounterFile`, and
 /// must assume the worst without it.
 ///
 /// The column `bucket.lineage` stores it.

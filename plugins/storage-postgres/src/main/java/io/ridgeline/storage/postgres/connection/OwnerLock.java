@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// the process ends.
 ///
 /// The lock is also lost with its connection. Until it is taken again, another process may take
-/// over, which each [PostgresBucket] notices by the higher run before it writes anything.
+/// over, which each `PostgresBucket` notices by the higher run before it writes anything.
 public final class OwnerLock implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(OwnerLock.class.getName());
 

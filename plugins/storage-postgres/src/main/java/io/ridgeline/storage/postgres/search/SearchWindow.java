@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// The newest transactions of a log, for searches without a round trip: those of [RecentEntries],
+/// The newest transactions of a log, for searches without a round trip: those of `RecentEntries`,
 /// and some before them. A transaction is hashed when a search first needs it. Thread-safe.
 public final class SearchWindow {
     /// The number of lookups of a hash that count as one examined event.

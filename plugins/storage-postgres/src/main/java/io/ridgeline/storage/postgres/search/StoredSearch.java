@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A search in the indexes of the [QuerySchema].
+/// A search in the indexes of the `QuerySchema`.
 ///
 /// @param stored the end of the range to search
 public record StoredSearch(PartitionId partition, Search search, SearchWindow.Stored stored) {
