@@ -3,37 +3,19 @@ package io.ridgeline.runtime.node;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.DelegatedLogins;
 import io.ridgeline.runtime.access.users.UserCommands;
-import io.ridgeline.runtime.access.users.UserReplica;
-import io.ridgeline.runtime.append.AppendService;
-import io.ridgeline.runtime.backup.BackupCalls;
-import io.ridgeline.runtime.call.UnreadResponses;
-import io.ridgeline.runtime.command.OperatorCommands;
-import io.ridgeline.runtime.command.ShardCommands;
 import io.ridgeline.runtime.config.NodeConfiguration;
-import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.context.RunningNode;
-import io.ridgeline.runtime.layout.LayoutCalls;
 import io.ridgeline.runtime.memory.MemoryBudget;
-import io.ridgeline.runtime.memory.MemoryShare;
-import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.monitoring.MonitoredNode;
 import io.ridgeline.runtime.provider.ProviderException;
 import io.ridgeline.runtime.provider.ProviderKind;
-import io.ridgeline.runtime.read.ReadService;
-import io.ridgeline.runtime.read.ReadSettings;
 import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.remote.RemoteNodes;
-import io.ridgeline.runtime.remote.RemoteSettings;
-import io.ridgeline.runtime.repair.RepairCalls;
-import io.ridgeline.runtime.repair.Scrubber;
-import io.ridgeline.runtime.schema.SchemaRegistry;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoopListener;
-import io.ridgeline.runtime.subscribe.SubscribeService;
 import io.ridgeline.runtime.thread.Threads;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.ProtocolVersions;
@@ -43,7 +25,6 @@ import io.ridgeline.spi.topology.Member;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -66,25 +47,11 @@ public final class Node {
     /// and the coordinator may need that node.
     private static final long COORDINATOR_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(10);
-
     private final NodeContext context;
     private final NodeConfiguration configuration;
     private final AccessControl access;
     private final ShardLoopListener listener;
-    private final MemoryBudget memory;
-    private final UnreadResponses unreadResponses;
-    private final RemoteNodes remoteNodes;
-    private final AppendService appends;
-    private final ReadService reads;
-    private final SubscribeService subscriptions;
-    private final OperatorCommands commands;
-    private final RepairCalls repairs;
-    private final LayoutCalls layouts;
-    private final BackupCalls backups;
-    private final Scrubber scrubber;
-    private final SchemaRegistry schemas;
-    private final UserReplica users;
+    private final Features features;
     private volatile @Nullable RunningNode running;
     private volatile @Nullable DelegatedLogins delegatedLogins;
     private volatile boolean hasBeenReady;
@@ -116,38 +83,12 @@ public final class Node {
         context =
                 new NodeContext(
                         configuration.node(), this::partitions, new Addresses(this::clientAddress));
-        users = new UserReplica(context, access);
-        this.access = access;
         this.configuration = configuration;
+        this.access = access;
         this.listener = listener;
-        this.memory = memory;
-        unreadResponses = new UnreadResponses(memory.share(MemoryUse.RESPONSES));
-        RidgelineConfig values = configuration.values();
-
-        scrubber = new Scrubber(values.scrub().rate().asLongValue(), values.scrub().pause());
-        remoteNodes = new RemoteNodes(RemoteSettings.of(values.faultTolerance()));
-        reads =
-                new ReadService(
-                        context,
-                        ReadSettings.of(values, Runtime.getRuntime().availableProcessors()),
-                        remoteNodes,
-                        unreadResponses);
-        subscriptions = new SubscribeService(context, reads, unreadResponses);
-        MemoryShare appendMemory = memory.share(MemoryUse.APPENDS);
-        schemas = new SchemaRegistry(context, reads, values.schema().validation(), appendMemory);
-        appends =
-                new AppendService(
-                        context,
-                        values,
-                        remoteNodes,
-                        unreadResponses,
-                        schemas.validator(),
-                        appendMemory);
-        ShardCommands shardCommands = new ShardCommands(context, COMMAND_TIMEOUT);
-        commands = new OperatorCommands(context, shardCommands, this::protocolVersions);
-        repairs = new RepairCalls(shardCommands);
-        layouts = new LayoutCalls(context);
-        backups = new BackupCalls(context, reads, shardCommands);
+        features =
+                Features.create(
+                        context, configuration.values(), access, memory, this::protocolVersions);
     }
 
     private @Nullable PartitionTable partitions() {
@@ -164,64 +105,14 @@ public final class Node {
         return Optional.ofNullable(running).flatMap(now -> now.protocolVersions(node));
     }
 
-    private void addPartition(Partition partition) {
-        subscriptions.open().addPartition(partition);
-        appends.addPartition(partition);
-    }
-
-    /// {@return the context of the features}
-    public NodeContext context() {
-        return context;
+    /// {@return the features, which refuse most requests until the node has started}
+    public Features features() {
+        return features;
     }
 
     /// {@return the state of the started node; null until it has opened its partitions}
     public @Nullable RunningNode running() {
         return running;
-    }
-
-    /// {@return the memory budget of this process}
-    public MemoryBudget memory() {
-        return memory;
-    }
-
-    /// {@return the responses that clients have not read yet}
-    public UnreadResponses unreadResponses() {
-        return unreadResponses;
-    }
-
-    /// {@return the entry point for appends}
-    public AppendService appends() {
-        return appends;
-    }
-
-    /// {@return the entry point for reads}
-    public ReadService reads() {
-        return reads;
-    }
-
-    /// {@return the entry point for subscriptions}
-    public SubscribeService subscriptions() {
-        return subscriptions;
-    }
-
-    /// {@return the calls about coordinators, quorums and upgrades}
-    public OperatorCommands commands() {
-        return commands;
-    }
-
-    /// {@return the calls that repair replicas}
-    public RepairCalls repairs() {
-        return repairs;
-    }
-
-    /// {@return the calls about the layout}
-    public LayoutCalls layouts() {
-        return layouts;
-    }
-
-    /// {@return the calls of backups and restores}
-    public BackupCalls backups() {
-        return backups;
     }
 
     /// {@return the parts of this node that are monitored}
@@ -231,11 +122,11 @@ public final class Node {
                 configuration,
                 this::running,
                 this::isReady,
-                memory,
-                remoteNodes,
-                appends,
-                subscriptions.open(),
-                schemas.validator());
+                features.memory(),
+                features.remoteNodes(),
+                features.appends(),
+                features.subscriptions().open(),
+                features.schemas().validator());
     }
 
     /// {@return the tokens with which members vouch for client certificates; empty during the
@@ -257,19 +148,9 @@ public final class Node {
         return new UserCommands(
                 context.self(),
                 access,
-                users,
+                features.users(),
                 members,
                 members.stream().filter(now::isConnected).toList());
-    }
-
-    /// {@return the users that commands manage}
-    public UserReplica users() {
-        return users;
-    }
-
-    /// {@return the schema registry}
-    public SchemaRegistry schemas() {
-        return schemas;
     }
 
     /// {@return the configuration}
@@ -364,7 +245,7 @@ public final class Node {
                 new StorageMarker(
                         configuration.dataFolder(), configuration.values().storage().type());
         marker.check();
-        schemas.createFormats(configuration);
+        features.schemas().createFormats(configuration);
         EventStorage storage =
                 configuration
                         .provider(ProviderKind.STORAGE, EventStorageProvider.class)
@@ -416,20 +297,13 @@ public final class Node {
 
     private void start(EventStorage storage, Consumer<Boolean> onWaitingForFounders) {
         long startNanos = System.nanoTime();
-        users.load(storage);
+        features.users().load(storage);
         NodeStartup.Started result =
-                new NodeStartup(
-                                context,
-                                configuration,
-                                listener,
-                                this::addPartition,
-                                storage,
-                                users,
-                                memory)
+                new NodeStartup(configuration, features, listener, storage)
                         .start(onWaitingForFounders);
         RunningNode started = result.node();
-        layouts.start(result.layouts());
-        backups.start(configuration.dataFolder(), started.partitions());
+        features.layouts().start(result.layouts());
+        features.backups().start(configuration.dataFolder(), started.partitions());
         delegatedLogins =
                 new DelegatedLogins(
                         started.clusterId(),
@@ -445,9 +319,12 @@ public final class Node {
             action = onFailure;
         }
         started.onRejected(action::accept);
-        schemas.start();
-        scrubber.start(
-                context.threads(), started.loops(), started.partitions()::allIncludingSystem);
+        features.schemas().start();
+        features.scrubber()
+                .start(
+                        context.threads(),
+                        started.loops(),
+                        started.partitions()::allIncludingSystem);
         LOG.infof(
                 "node %s of cluster %s: %d partitions in %d buckets recovered in %d ms",
                 started.self().node(),
@@ -463,13 +340,7 @@ public final class Node {
         if (isStopping()) {
             return;
         }
-        context.markStopping();
-        scrubber.stop();
-        backups.stop();
-        context.threads().stopTimers();
-        users.close();
-        reads.stop();
-        subscriptions.open().stop();
+        features.stop();
         interruptStart();
         RunningNode now = running;
         if (now == null) {

@@ -3,7 +3,6 @@ package io.ridgeline.runtime.node;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.engine.shard.Shard;
-import io.ridgeline.runtime.access.users.UserReplica;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.cluster.ClusterRecord;
 import io.ridgeline.runtime.cluster.Founding;
@@ -13,13 +12,11 @@ import io.ridgeline.runtime.cluster.Peers;
 import io.ridgeline.runtime.cluster.PersistentNodeState;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.config.RidgelineConfig;
-import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.context.PeerMessages;
 import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.layout.LayoutService;
 import io.ridgeline.runtime.layout.LayoutStore;
 import io.ridgeline.runtime.layout.ReplicaSurvey;
-import io.ridgeline.runtime.memory.MemoryBudget;
 import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.runtime.provider.SelectedProvider;
@@ -74,36 +71,26 @@ final class NodeStartup {
     /// How long a node with an empty disk waits for the other nodes to tell it its latest start.
     private static final long LATEST_START_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final NodeContext context;
+    private final Features features;
     private final NodeConfiguration configuration;
     private final ShardLoopListener listener;
-    private final Consumer<Partition> onOpened;
     private final EventStorage storage;
     private final LayoutStore layouts;
-    private final MemoryBudget memory;
-    private final UserReplica users;
     private final Topology topology;
     private final Transport transport;
     private final Optional<Credentials> credentials;
     private final QuorumPolicy quorum;
 
-    /// @param onOpened called for each partition of clients, before its loop serves it
     NodeStartup(
-            NodeContext context,
             NodeConfiguration configuration,
+            Features features,
             ShardLoopListener listener,
-            Consumer<Partition> onOpened,
-            EventStorage storage,
-            UserReplica users,
-            MemoryBudget memory) {
-        this.context = context;
-        this.users = users;
+            EventStorage storage) {
         this.configuration = configuration;
+        this.features = features;
         this.listener = listener;
-        this.onOpened = onOpened;
         this.storage = storage;
         this.layouts = new LayoutStore(storage);
-        this.memory = memory;
         quorum =
                 configuration
                         .provider(ProviderKind.QUORUM, QuorumPolicyProvider.class)
@@ -180,7 +167,7 @@ final class NodeStartup {
                         recorded.map(ClusterRecord::founding).orElse(configured),
                         recorded.orElse(null),
                         saved);
-        PeerMessages messages = context.peerMessages();
+        PeerMessages messages = features.context().peerMessages();
         messages.attach(transport);
         Peers peers = new Peers(hello, messages::send);
         topology.onChange(_ -> updateMembers(peers));
@@ -188,8 +175,11 @@ final class NodeStartup {
         peers.onStartHeard(state::onStartHeard);
         PeerMessageDispatcher dispatcher =
                 new PeerMessageDispatcher(
-                        peers, messages, users, memory.share(MemoryUse.PEER_MESSAGES));
-        users.start(() -> topology.view().members().stream().map(Member::node).toList());
+                        peers,
+                        messages,
+                        features.users(),
+                        features.memory().share(MemoryUse.PEER_MESSAGES));
+        features.users().start(() -> topology.view().members().stream().map(Member::node).toList());
         transport.start(dispatcher);
         ClusterRecord record =
                 recorded.orElseGet(() ->
@@ -204,7 +194,7 @@ final class NodeStartup {
                         .orElse(saved == null ? ClusterLayout.founding(record) : saved);
         List<ShardLoop> loops = new ArrayList<>();
         PartitionTable opened = openPartitions(self, record, layout, loops);
-        ReplicaSurvey survey = new ReplicaSurvey(context, loops, opened);
+        ReplicaSurvey survey = new ReplicaSurvey(features.context(), loops, opened);
         dispatcher.attach(loops, opened);
         loops.forEach(ShardLoop::start);
         loops.forEach(ShardLoop::awaitStart);
@@ -220,7 +210,7 @@ final class NodeStartup {
                         opened);
         LayoutService layoutService =
                 new LayoutService(
-                        context,
+                        features.context(),
                         configuration.values(),
                         record,
                         layout,
@@ -379,14 +369,15 @@ final class NodeStartup {
                             record.clusterId(),
                             replicas,
                             quorum,
-                            memory.share(MemoryUse.REPLICATION).limitBytes() / record.buckets(),
+                            features.memory().share(MemoryUse.REPLICATION).limitBytes()
+                                    / record.buckets(),
                             transport.messageBytesMax());
 
             ShardLoop loop = loop(log, settings);
             loops.add(loop);
             for (PartitionId id : replicas.headMap(ClusterLayout.SYSTEM).keySet()) {
                 Partition partition = loop.add(id, layout.nodesOf(id));
-                onOpened.accept(partition);
+                features.addPartition(partition);
                 opened.add(partition);
             }
             if (bucket == 0) {
@@ -397,7 +388,7 @@ final class NodeStartup {
                 new PartitionTable(record.clusterId(), opened, record::partitionOfSlot);
         for (ShardLoop loop : loops) {
             loop.setChildListener((child, lineage) -> {
-                onOpened.accept(child);
+                features.addPartition(child);
                 table.addChild(child, lineage);
             });
             if (layout.version() > 0) {
@@ -414,7 +405,7 @@ final class NodeStartup {
                 settings.bucket(),
                 log,
                 transport,
-                memory.share(MemoryUse.REPLICATION),
+                features.memory().share(MemoryUse.REPLICATION),
                 listener,
                 ports -> new Shard(settings, log, ports, new SplittableRandom(seed)));
     }

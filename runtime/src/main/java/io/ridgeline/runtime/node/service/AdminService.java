@@ -79,11 +79,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     AdminService(Node node, MonitoringCalls monitoring, AuditLog audit) {
         this.audit = audit;
         this.monitoring = monitoring;
-        reads = node.reads();
-        commands = node.commands();
-        repairs = node.repairs();
-        layouts = node.layouts();
-        backups = node.backups();
+        reads = node.features().reads();
+        commands = node.features().commands();
+        repairs = node.features().repairs();
+        layouts = node.features().layouts();
+        backups = node.features().backups();
     }
 
     @Override

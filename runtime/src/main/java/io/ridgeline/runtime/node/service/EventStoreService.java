@@ -51,10 +51,10 @@ public final class EventStoreService implements BindableService {
     private final NodeContext context;
 
     EventStoreService(Node node) {
-        context = node.context();
-        subscriptions = node.subscriptions();
-        appends = node.appends();
-        reads = node.reads();
+        context = node.features().context();
+        subscriptions = node.features().subscriptions();
+        appends = node.features().appends();
+        reads = node.features().reads();
     }
 
     @Override

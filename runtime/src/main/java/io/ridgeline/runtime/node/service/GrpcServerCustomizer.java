@@ -44,7 +44,7 @@ final class GrpcServerCustomizer implements ServerBuilderCustomizer<VertxServerB
                 config.limits().transactionBytes().asLongValue() + MESSAGE_OVERHEAD_BYTES;
         RequestLimiter limiter =
                 new RequestLimiter(
-                        node.memory().share(MemoryUse.REQUESTS),
+                        node.features().memory().share(MemoryUse.REQUESTS),
                         messageBytesMax,
                         config.timings().requestTimeout());
         AccessInterceptor accessInterceptor = new AccessInterceptor(access);
@@ -64,14 +64,14 @@ final class GrpcServerCustomizer implements ServerBuilderCustomizer<VertxServerB
                 .flowControlWindow(RequestLimiter.WINDOW_BYTES);
         // Each task has its own thread, because some may have to wait for a disk or for other
         // servers.
-        NodeThreads threads = node.context().threads();
+        NodeThreads threads = node.features().context().threads();
         threads.timer("call-limits")
                 .repeat(
                         LIMITS_INTERVAL,
                         LIMITS_INTERVAL,
                         () -> {
                             limiter.enforceLimits();
-                            node.unreadResponses().resetSlowCalls();
+                            node.features().unreadResponses().resetSlowCalls();
                         });
         if (access.hasIdentityProvider()) {
             threads.timer("keys").repeat(Duration.ZERO, KEYS_INTERVAL, access::refreshKeys);

@@ -52,7 +52,7 @@ final class NodeBeans {
         SecurityChecks security =
                 new SecurityChecks(
                         access,
-                        node.users()::fileDifferences,
+                        node.features().users()::fileDifferences,
                         tls::certificates,
                         node.configuration().values().monitoring().stuckAfter());
         security.register(registry);

@@ -24,7 +24,7 @@ public final class SchemaRegistryService extends SchemaRegistryGrpc.SchemaRegist
     private final AuditLog audit;
 
     SchemaRegistryService(Node node, AuditLog audit) {
-        this.registry = node.schemas();
+        this.registry = node.features().schemas();
         this.audit = audit;
     }
 

@@ -1,0 +1,101 @@
+package io.ridgeline.runtime.node;
+
+import io.ridgeline.runtime.access.AccessControl;
+import io.ridgeline.runtime.access.users.UserReplica;
+import io.ridgeline.runtime.append.AppendService;
+import io.ridgeline.runtime.backup.BackupCalls;
+import io.ridgeline.runtime.call.UnreadResponses;
+import io.ridgeline.runtime.command.OperatorCommands;
+import io.ridgeline.runtime.command.ShardCommands;
+import io.ridgeline.runtime.config.RidgelineConfig;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.layout.LayoutCalls;
+import io.ridgeline.runtime.memory.MemoryBudget;
+import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.memory.MemoryUse;
+import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.read.ReadSettings;
+import io.ridgeline.runtime.remote.RemoteNodes;
+import io.ridgeline.runtime.remote.RemoteSettings;
+import io.ridgeline.runtime.repair.RepairCalls;
+import io.ridgeline.runtime.repair.Scrubber;
+import io.ridgeline.runtime.schema.SchemaRegistry;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.subscribe.SubscribeService;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.ProtocolVersions;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// The features of a node, and what they share. This is the place to add one.
+///
+/// @param unreadResponses the responses that clients have not read yet
+/// @param remoteNodes the other nodes that requests were sent to
+public record Features(
+        NodeContext context,
+        MemoryBudget memory,
+        UnreadResponses unreadResponses,
+        RemoteNodes remoteNodes,
+        UserReplica users,
+        ReadService reads,
+        SubscribeService subscriptions,
+        SchemaRegistry schemas,
+        AppendService appends,
+        OperatorCommands commands,
+        RepairCalls repairs,
+        Scrubber scrubber,
+        LayoutCalls layouts,
+        BackupCalls backups) {
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(10);
+
+    /// @param versions the versions that another node speaks; empty if unknown
+    static Features create(
+            NodeContext context,
+            RidgelineConfig config,
+            AccessControl access,
+            MemoryBudget memory,
+            Function<NodeId, Optional<ProtocolVersions>> versions) {
+        UnreadResponses unread = new UnreadResponses(memory.share(MemoryUse.RESPONSES));
+        RemoteNodes remotes = new RemoteNodes(RemoteSettings.of(config.faultTolerance()));
+        ReadSettings settings = ReadSettings.of(config, Runtime.getRuntime().availableProcessors());
+        ReadService reads = new ReadService(context, settings, remotes, unread);
+        MemoryShare appendMemory = memory.share(MemoryUse.APPENDS);
+        SchemaRegistry schemas =
+                new SchemaRegistry(context, reads, config.schema().validation(), appendMemory);
+        ShardCommands commands = new ShardCommands(context, COMMAND_TIMEOUT);
+        return new Features(
+                context,
+                memory,
+                unread,
+                remotes,
+                new UserReplica(context, access),
+                reads,
+                new SubscribeService(context, reads, unread),
+                schemas,
+                new AppendService(
+                        context, config, remotes, unread, schemas.validator(), appendMemory),
+                new OperatorCommands(context, commands, versions),
+                new RepairCalls(commands),
+                new Scrubber(config.scrub().rate().asLongValue(), config.scrub().pause()),
+                new LayoutCalls(context),
+                new BackupCalls(context, reads, commands));
+    }
+
+    /// Adds a partition of clients, before its loop serves it.
+    void addPartition(Partition partition) {
+        subscriptions.open().addPartition(partition);
+        appends.addPartition(partition);
+    }
+
+    /// Refuses new requests, and ends subscriptions and all work in the background.
+    void stop() {
+        context.markStopping();
+        scrubber.stop();
+        backups.stop();
+        context.threads().stopTimers();
+        users.close();
+        reads.stop();
+        subscriptions.open().stop();
+    }
+}
