@@ -147,7 +147,8 @@ class VerifyIT {
                             "partition " + partition + ": n1 damaged, n2 intact, n3 intact;",
                             "n1: run 'ridgeline partition verify " + partition + "' to repair it");
             assertThat(dryRun.exit()).isEqualTo(1);
-            assertThat(client.operations().verify(partition, false).isIntact()).isTrue();
+            assertThat(client.operations().verify(partition, false))
+                    .matches(PartitionReport::isIntact);
             load.finish();
             assertThat(load.failures()).isEmpty();
         }

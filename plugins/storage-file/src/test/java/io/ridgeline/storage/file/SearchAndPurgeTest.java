@@ -18,10 +18,15 @@ import io.ridgeline.spi.tck.SearchResult;
 import io.ridgeline.spi.tck.SelectionResult;
 import io.ridgeline.spi.tck.TestEntries;
 import io.ridgeline.storage.file.disk.ChecksummedFile;
+import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
 import io.ridgeline.storage.file.disk.SimulatedDisk.Fault;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -44,12 +49,33 @@ class SearchAndPurgeTest {
     private static final class Node {
         private final SplittableRandom random = new SplittableRandom(1);
         final SimulatedDisk disk = new SimulatedDisk(random);
+
+        /// Runs while a flush writes its files, like the work of another thread.
+        Runnable duringFlush = () -> {};
+
         LogBucket bucket = open();
         PartitionLog log = bucket.open(P);
 
         private LogBucket open() {
+            InvocationHandler observed =
+                    (_, method, arguments) -> {
+                        if (method.getName().equals("open")
+                                && arguments[0].toString().endsWith(".entries")
+                                && arguments[1].equals(true)) {
+                            duringFlush.run();
+                        }
+                        try {
+                            return method.invoke(disk, arguments);
+                        } catch (InvocationTargetException e) {
+                            throw e.getCause();
+                        }
+                    };
             return FileStorage.open(
-                            disk,
+                            (Disk)
+                                    Proxy.newProxyInstance(
+                                            Disk.class.getClassLoader(),
+                                            new Class<?>[] {Disk.class},
+                                            observed),
                             new StorageOptions(64 << 10, 0, 3, 100),
                             new NodeId("a"),
                             () -> new UUID(random.nextLong(), random.nextLong()))
@@ -295,5 +321,35 @@ class SearchAndPurgeTest {
         node.settle();
         assertThat(TestEntries.bytes(node.log.reader().entries(1, 1, 1)))
                 .containsExactly(copy.encoded());
+    }
+
+    /// The flush has copied the location of the damaged entry, and writes that to its run.
+    @Test
+    void aRepairDuringAFlushLasts() {
+        Node node = new Node();
+        Entry entry = node.append(List.of(TAG));
+        node.bucket.sync();
+        String path = node.files("segment-").getFirst();
+        node.disk.flip(
+                path,
+                new String(node.disk.bytes(path), StandardCharsets.ISO_8859_1).indexOf("xxxxxxxx"),
+                1);
+        List<Boolean> repairs = new ArrayList<>();
+        node.duringFlush =
+                () -> {
+                    if (repairs.isEmpty()) {
+                        repairs.add(node.log.repair(entry));
+                    }
+                };
+
+        node.filled();
+
+        assertThat(repairs).containsExactly(true);
+        assertThat(TestEntries.bytes(node.log.reader().storedEntries(1, 1, 1)))
+                .containsExactly(entry.encoded());
+        // After further flushes, recovery does not read the segment of the copy.
+        node.filled().filled().restart();
+        assertThat(TestEntries.bytes(node.log.reader().storedEntries(1, 1, 1)))
+                .containsExactly(entry.encoded());
     }
 }

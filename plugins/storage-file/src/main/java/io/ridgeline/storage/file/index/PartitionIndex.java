@@ -36,6 +36,10 @@ public final class PartitionIndex {
     private LogTail tail = new LogTail(1);
 
     private long flushLimit;
+
+    /// The index after the last entry whose location a flush has copied.
+    private long copiedEnd;
+
     private long nextSequence;
     private boolean mayHaveMissing;
     private volatile boolean mayHaveTrims;
@@ -150,7 +154,8 @@ public final class PartitionIndex {
 
     /// Sets a new location for an entry, whose former one is unknown or damaged.
     ///
-    /// @return false if the entry is in a run, which cannot change
+    /// @return false if the entry is in a run, which cannot change, or on its way there. The caller
+    ///   must keep the location then
     public boolean replace(Entry entry, long location) {
         synchronized (lock) {
             long index = entry.index();
@@ -187,7 +192,7 @@ public final class PartitionIndex {
                 nextSequence = tail.nextSequenceAfter(tail.indexEnd() - 1);
             }
             bucket.cache(this, entry);
-            return true;
+            return index >= copiedEnd;
         }
     }
 
@@ -209,6 +214,7 @@ public final class PartitionIndex {
             salt = hashes.logSalt(newLogId);
             resetTail(1);
             flushLimit = 0;
+            copiedEnd = 0;
             mayHaveTrims = false;
             nextSequence = 0;
         }
@@ -595,6 +601,7 @@ public final class PartitionIndex {
         }
         if (last >= tail.firstIndex()) {
             flush.add(logId, tail, last);
+            copiedEnd = last + 1;
         }
     }
 

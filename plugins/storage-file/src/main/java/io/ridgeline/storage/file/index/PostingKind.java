@@ -3,9 +3,9 @@ package io.ridgeline.storage.file.index;
 /// An index that maps keys, hashed by [Hashes], to entries. In memory it is part of a [MemTable];
 /// in a sorted run it has its own file, a [PostingTable].
 ///
-/// To add an index, add a constant, visit its keys in [IndexKeys#forEachKey], and add a query
-/// like [LogSearches#findStream]. All other code loops over the constants, except for
-/// [#FILTERS], whose keys are collected, flushed and verified separately.
+/// To add an index, add a constant, visit its keys in [IndexKeys#forEachKey], and add a query like
+/// [LogSearches#findStream]. All other code loops over the constants, except for [#FILTERS], whose
+/// keys are collected, flushed and verified separately.
 enum PostingKind {
     /// The entries with an event id.
     IDS("ids", false),
