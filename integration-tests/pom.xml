@@ -78,6 +78,17 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-admin</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <scope>test</scope>
