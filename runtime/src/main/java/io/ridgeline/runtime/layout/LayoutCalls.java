@@ -16,13 +16,14 @@ import org.jspecify.annotations.Nullable;
 /// The calls of operators about the layout. Thread-safe; no method blocks.
 public final class LayoutCalls {
     private final NodeContext context;
-    private final BlockingCalls queries = new BlockingCalls("queries of the layout", 64);
+    private final BlockingCalls queries;
     private final BlockingCalls changes = new BlockingCalls("changes of the layout", 16);
     private volatile @Nullable LayoutService layouts;
 
     /// Refuses all calls until the start.
-    public LayoutCalls(NodeContext context) {
+    public LayoutCalls(NodeContext context, BlockingCalls queries) {
         this.context = context;
+        this.queries = queries;
     }
 
     /// Starts a service, and passes calls to it from now on.

@@ -40,7 +40,7 @@ public final class MonitoringCalls {
 
     private final StatusReport status;
     private final AuditLog audit;
-    private final BlockingCalls queries = new BlockingCalls("monitoring queries", 64);
+    private final BlockingCalls queries;
 
     /// Creates the calls for a node.
     public MonitoringCalls(
@@ -48,12 +48,14 @@ public final class MonitoringCalls {
             AccessControl access,
             AuditLog audit,
             NodeMonitor monitor,
-            Diagnostics diagnostics) {
+            Diagnostics diagnostics,
+            BlockingCalls queries) {
         this.node = node;
         this.status = new StatusReport(node, access);
         this.audit = audit;
         this.monitor = monitor;
         this.diagnostics = diagnostics;
+        this.queries = queries;
     }
 
     /// {@return the state of the node and its replicas at the moment}
@@ -63,7 +65,7 @@ public final class MonitoringCalls {
 
     /// {@return the last sample of the monitor}
     public CompletableFuture<NodeDetails> details() {
-        return CompletableFuture.completedFuture(
+        return queries.run(() ->
                 monitor.details().orElseThrow(() -> new RefusedException(Refusal.starting())));
     }
 

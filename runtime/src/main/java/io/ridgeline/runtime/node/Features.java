@@ -4,6 +4,7 @@ import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.users.UserReplica;
 import io.ridgeline.runtime.append.AppendService;
 import io.ridgeline.runtime.backup.BackupCalls;
+import io.ridgeline.runtime.call.BlockingCalls;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.command.OperatorCommands;
 import io.ridgeline.runtime.command.ShardCommands;
@@ -32,11 +33,13 @@ import java.util.function.Function;
 ///
 /// @param unreadResponses the responses that clients have not read yet
 /// @param remoteNodes the other nodes that requests were sent to
+/// @param monitoringQueries the limit for the calls that show the node or the layout
 public record Features(
         NodeContext context,
         MemoryBudget memory,
         UnreadResponses unreadResponses,
         RemoteNodes remoteNodes,
+        BlockingCalls monitoringQueries,
         UserReplica users,
         ReadService reads,
         SubscribeService subscriptions,
@@ -64,11 +67,13 @@ public record Features(
         SchemaRegistry schemas =
                 new SchemaRegistry(context, reads, config.schema().validation(), appendMemory);
         ShardCommands commands = new ShardCommands(context, COMMAND_TIMEOUT);
+        BlockingCalls monitoringQueries = new BlockingCalls("monitoring queries", 64);
         return new Features(
                 context,
                 memory,
                 unread,
                 remotes,
+                monitoringQueries,
                 new UserReplica(context, access),
                 reads,
                 new SubscribeService(context, reads, unread),
@@ -78,7 +83,7 @@ public record Features(
                 new OperatorCommands(context, commands, versions),
                 new RepairCalls(commands),
                 new Scrubber(config.scrub().rate().asLongValue(), config.scrub().pause()),
-                new LayoutCalls(context),
+                new LayoutCalls(context, monitoringQueries),
                 new BackupCalls(context, reads, commands));
     }
 

@@ -67,7 +67,13 @@ final class NodeBeans {
             AuditLog audit,
             NodeMonitor monitor,
             Diagnostics diagnostics) {
-        return new MonitoringCalls(node.monitored(), access, audit, monitor, diagnostics);
+        return new MonitoringCalls(
+                node.monitored(),
+                access,
+                audit,
+                monitor,
+                diagnostics,
+                node.features().monitoringQueries());
     }
 
     @Produces
