@@ -28,7 +28,6 @@ import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.StorageException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -182,11 +181,12 @@ final class BackupReads {
         if (current < history) {
             throw new RefusedException(ReadRefusals.unreadable(partition.id()));
         } else if (current > history) {
-            throw RefusedException.of(
-                    ErrorCode.HISTORY_MISMATCH,
-                    "partition %s was recovered during the backup; repeat the backup"
-                            .formatted(partition.id()),
-                    Map.of("partition", partition.id().toString()));
+            throw new RefusedException(
+                    Refusal.of(
+                                    ErrorCode.HISTORY_MISMATCH,
+                                    "partition %s was recovered during the backup; repeat the backup"
+                                            .formatted(partition.id()))
+                            .in(partition.id()));
         }
     }
 }

@@ -25,7 +25,10 @@ public final class NodeThreads {
         ExecutorService pool =
                 Executors.newFixedThreadPool(
                         threads,
-                        Thread.ofPlatform().daemon().name("ridgeline-" + name + "-", 0).factory());
+                        Thread.ofPlatform()
+                                .daemon()
+                                .name(Threads.PREFIX + name + "-", 0)
+                                .factory());
         pools.add(pool);
         return pool;
     }

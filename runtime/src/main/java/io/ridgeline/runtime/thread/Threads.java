@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 /// All are platform threads, because the storage must not be called from a virtual thread (decision
 /// 20). Their names begin with `ridgeline-`.
 public final class Threads {
+    static final String PREFIX = "ridgeline-";
+
     private Threads() {}
 
     /// {@return a started daemon thread}
@@ -40,6 +42,6 @@ public final class Threads {
     }
 
     static Thread.Builder.OfPlatform named(String name) {
-        return Thread.ofPlatform().name("ridgeline-" + name);
+        return Thread.ofPlatform().name(PREFIX + name);
     }
 }

@@ -90,7 +90,7 @@ public final class UserCommands {
                 && existing.properties().equals(account.properties())) {
             return commit(name, last);
         } else if (existing != null || (last == null && replica.isInFileOfPeer(name))) {
-            throw refuse(
+            throw RefusedException.of(
                     ErrorCode.COMMAND_REFUSED,
                     "user %s exists; give it a new token with 'ridgeline user rotate', or remove it first"
                             .formatted(name));
@@ -168,7 +168,7 @@ public final class UserCommands {
                 && isAdmin(existing)
                 && !access.hasIdentityProvider()
                 && others.values().stream().noneMatch(UserCommands::isAdmin)) {
-            throw refuse(
+            throw RefusedException.of(
                     ErrorCode.COMMAND_REFUSED,
                     "user %s is the last admin; add another one first, or give it a new token with 'ridgeline user rotate'"
                             .formatted(name));
@@ -198,13 +198,13 @@ public final class UserCommands {
 
     private void requireChangeable() {
         if (!access.isEnabled()) {
-            throw refuse(
+            throw RefusedException.of(
                     ErrorCode.COMMAND_REFUSED,
                     "logins are off, so anybody could change the users; create the first admin with 'ridgeline user add NAME --role admin' on each host, and set ridgeline.auth.users");
         }
         for (NodeId node : connected) {
             if (replica.isOutdated(node)) {
-                throw refuse(
+                throw RefusedException.of(
                         ErrorCode.UPGRADE_REQUIRED,
                         "node %s runs a release that would not learn of the change; upgrade it, or edit the file with the users on each host"
                                 .formatted(node));
@@ -222,7 +222,7 @@ public final class UserCommands {
 
     private void requireMajority(SortedSet<NodeId> nodes) {
         if (nodes.size() < majority()) {
-            throw refuse(
+            throw RefusedException.of(
                     ErrorCode.QUORUM_UNAVAILABLE,
                     "only %s of the members %s can save a change of the users, which needs %d; start the others"
                             .formatted(nodes, members, majority()));
@@ -234,7 +234,7 @@ public final class UserCommands {
         accounts()
                 .forEach((otherName, other) -> {
                     if (!otherName.equals(name) && other.sharesLoginWith(account)) {
-                        throw refuse(
+                        throw RefusedException.of(
                                 ErrorCode.COMMAND_REFUSED,
                                 "user %s has the same token, certificate or subject"
                                         .formatted(otherName));
@@ -259,12 +259,12 @@ public final class UserCommands {
         }
         nodes.retainAll(members);
         if (!change.equals(replica.users().get(name))) {
-            throw refuse(
+            throw RefusedException.of(
                     ErrorCode.COMMAND_REFUSED,
                     "another command has changed user %s at the same time; check 'ridgeline user list'"
                             .formatted(name));
         } else if (nodes.size() < majority()) {
-            throw refuse(
+            throw RefusedException.of(
                     ErrorCode.INDETERMINATE,
                     "the change is in effect, but saved only on %s of the members %s; the others learn it when they reach one of these"
                             .formatted(nodes, members));
@@ -289,12 +289,8 @@ public final class UserCommands {
     }
 
     private static RefusedException unknown(String name) {
-        return refuse(
+        return RefusedException.of(
                 ErrorCode.NOT_FOUND,
                 "there is no user %s; see 'ridgeline user list'".formatted(name));
-    }
-
-    private static RefusedException refuse(ErrorCode code, String message) {
-        return RefusedException.of(code, message);
     }
 }

@@ -7,6 +7,7 @@ import static io.ridgeline.api.v1.AppendRequest.TIMEOUT_MILLIS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TRACEPARENT_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TRIM_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendStreamRequest.APPENDS_FIELD_NUMBER;
+import static io.ridgeline.runtime.refusal.RefusedException.invalid;
 
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.wire.ProtoReader;
@@ -255,9 +256,5 @@ public final class AppendRequestParser {
                             bytes,
                             limits.transactionBytesMax()));
         }
-    }
-
-    private static RefusedException invalid(String field, String problem) {
-        return RefusedException.invalid(field, problem);
     }
 }

@@ -9,6 +9,7 @@ import static io.ridgeline.api.v1.StreamCondition.EXACT_VERSION_FIELD_NUMBER;
 import static io.ridgeline.api.v1.StreamCondition.NO_STREAM_FIELD_NUMBER;
 import static io.ridgeline.api.v1.StreamCondition.STREAM_EXISTS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.StreamCondition.STREAM_FIELD_NUMBER;
+import static io.ridgeline.runtime.refusal.RefusedException.invalid;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.ErrorCode;
@@ -203,9 +204,5 @@ final class ConditionParser {
     private Expectation skipField(Expectation expectation) {
         in.skip();
         return expectation;
-    }
-
-    private static RefusedException invalid(String field, String problem) {
-        return RefusedException.invalid(field, problem);
     }
 }

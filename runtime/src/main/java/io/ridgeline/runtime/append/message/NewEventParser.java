@@ -9,6 +9,7 @@ import static io.ridgeline.api.v1.NewEvent.SCHEMA_ID_FIELD_NUMBER;
 import static io.ridgeline.api.v1.NewEvent.STREAM_FIELD_NUMBER;
 import static io.ridgeline.api.v1.NewEvent.TAGS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.NewEvent.TYPE_FIELD_NUMBER;
+import static io.ridgeline.runtime.refusal.RefusedException.invalid;
 
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -148,9 +149,5 @@ final class NewEventParser {
             }
         }
         return tags;
-    }
-
-    private static RefusedException invalid(String field, String problem) {
-        return RefusedException.invalid(field, problem);
     }
 }
