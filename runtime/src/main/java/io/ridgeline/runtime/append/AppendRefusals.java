@@ -30,20 +30,7 @@ public final class AppendRefusals {
             case AppendResult.Appended _, AppendResult.StepResult _ ->
                     throw new IllegalArgumentException("no error for clients: " + result);
             case AppendResult.VersionConflict conflict -> of(conflict);
-            case AppendResult.QueryConflict conflict ->
-                    Refusal.of(
-                                    ErrorCode.QUERY_CONFLICT,
-                                    "event %s (version %d of stream \"%s\") matches the condition; read the query and decide again"
-                                            .formatted(
-                                                    conflict.type(),
-                                                    conflict.version(),
-                                                    conflict.stream()))
-                            .with("id", conflict.id())
-                            .with("stream", conflict.stream())
-                            .with("version", conflict.version())
-                            .with("type", conflict.type())
-                            .with("history", conflict.history())
-                            .with("sequence", conflict.sequence());
+            case AppendResult.QueryConflict conflict -> of(conflict);
             case AppendResult.ConditionTooWide refused ->
                     Refusal.of(
                                     ErrorCode.CONDITION_TOO_WIDE,
@@ -142,6 +129,20 @@ public final class AppendRefusals {
                         expected,
                         "current_version",
                         Long.toString(current)));
+    }
+
+    private static Refusal of(AppendResult.QueryConflict conflict) {
+        return Refusal.of(
+                ErrorCode.QUERY_CONFLICT,
+                "event %s (version %d of stream \"%s\") matches the condition; read the query and decide again"
+                        .formatted(conflict.type(), conflict.version(), conflict.stream()),
+                Map.of(
+                        "id", conflict.id().toString(),
+                        "stream", conflict.stream(),
+                        "version", Long.toString(conflict.version()),
+                        "type", conflict.type(),
+                        "history", Long.toString(conflict.history()),
+                        "sequence", Long.toString(conflict.sequence())));
     }
 
     private static Refusal of(AppendResult.Indeterminate.Cause cause) {
