@@ -50,6 +50,19 @@ public record Hello(
         this(run, clientAddress, versions, founding, record, null);
     }
 
+    Hello withRun(Incarnation next) {
+        return new Hello(next, clientAddress, versions, founding, record, layout);
+    }
+
+    /// {@return this hello with a record, and the founding facts in it}
+    Hello withRecord(ClusterRecord next) {
+        return new Hello(run, clientAddress, versions, next.founding(), next, layout);
+    }
+
+    Hello withLayout(ClusterLayout next) {
+        return new Hello(run, clientAddress, versions, founding, record, next);
+    }
+
     /// {@return the hello as bytes}
     public ByteBuffer encode() {
         return encode(0);

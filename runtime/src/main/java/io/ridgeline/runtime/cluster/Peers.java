@@ -105,16 +105,12 @@ public final class Peers {
     /// @return the latest start time of this node that any of them has heard of; 0 if none
     public synchronized long awaitLatestOwnStart(long timeoutNanos) throws InterruptedException {
         Optional<Boolean> _ =
-                await(
-                        timeoutNanos,
-                        _ ->
-                                Optional.of(true)
-                                        .filter(_ ->
-                                                otherMembers.stream()
-                                                        .allMatch(node ->
-                                                                hellos.containsKey(node)
-                                                                        || isRemoved(node))));
+                await(timeoutNanos, _ -> hasAllHellos() ? Optional.of(true) : Optional.empty());
         return latestOwnStart;
+    }
+
+    private boolean hasAllHellos() {
+        return otherMembers.stream().allMatch(node -> hellos.containsKey(node) || isRemoved(node));
     }
 
     /// Waits until the hellos allow a decision. They do not change while it is made.
@@ -143,15 +139,7 @@ public final class Peers {
 
     /// Replaces the layout of this node, which must be saved, and sends it to all members.
     public void setLayout(ClusterLayout layout) {
-        update(old ->
-                        new Hello(
-                                old.run(),
-                                old.clientAddress(),
-                                ownVersions,
-                                old.founding(),
-                                old.record(),
-                                layout))
-                .forEach(this::onConnected);
+        update(old -> old.withLayout(layout)).forEach(this::onConnected);
     }
 
     /// Changes the hello of this node, and compares it with those of the others.
@@ -202,15 +190,7 @@ public final class Peers {
 
     /// Replaces the incarnation of this node, and sends it to all members.
     public void setIncarnation(Incarnation run) {
-        update(old ->
-                        new Hello(
-                                run,
-                                old.clientAddress(),
-                                ownVersions,
-                                old.founding(),
-                                old.record(),
-                                old.layout()))
-                .forEach(this::onConnected);
+        update(old -> old.withRun(run)).forEach(this::onConnected);
     }
 
     private void onOwnStartHeard(long startedAt) {
@@ -410,15 +390,7 @@ public final class Peers {
 
     /// Sets the record of this node, and sends it to all members.
     public void setRecord(ClusterRecord record) {
-        List<NodeId> receivers =
-                update(old ->
-                        new Hello(
-                                old.run(),
-                                old.clientAddress(),
-                                ownVersions,
-                                record.founding(),
-                                record,
-                                old.layout()));
+        List<NodeId> receivers = update(old -> old.withRecord(record));
         checkRejected();
         ByteBuffer encoded = hello(self()).orElseThrow().encode();
         receivers.forEach(peer -> sender.accept(peer, encoded.duplicate()));
