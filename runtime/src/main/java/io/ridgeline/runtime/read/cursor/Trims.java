@@ -33,14 +33,17 @@ public final class Trims {
 
     private static HiddenEvents find(
             Partition partition, long lastIndex, BiFunction<LogReader, Long, HiddenEvents> lookup) {
-        HiddenEvents trimmed =
-                lookup.apply(partition.reader(), lastIndex)
-                        .skipping(partition.published().skipped());
+        return trimmed(partition, lastIndex, lookup).skipping(partition.published().skipped());
+    }
+
+    private static HiddenEvents trimmed(
+            Partition partition, long lastIndex, BiFunction<LogReader, Long, HiddenEvents> lookup) {
+        HiddenEvents found = lookup.apply(partition.reader(), lastIndex);
         for (Partition child : partition.begunChildren()) {
             if (child.servesReads() && child.published().readable()) {
-                trimmed = trimmed.plus(find(child, child.published().watermark().index(), lookup));
+                found = found.plus(trimmed(child, child.published().watermark().index(), lookup));
             }
         }
-        return trimmed;
+        return found;
     }
 }
