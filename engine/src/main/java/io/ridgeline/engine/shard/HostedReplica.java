@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class HostedReplica implements ReplicaHost {
     private final Services shard;
     private final ReplicaLifecycle lifecycle;
-    private final Agenda agenda;
+    private final ReplicaScheduler scheduler;
     private final PartitionId partition;
     final PartitionReplica replica;
     final StatusReporter reporter;
@@ -49,7 +49,7 @@ final class HostedReplica implements ReplicaHost {
             Ports ports,
             RandomGenerator random,
             SharedBudgets budgets,
-            Agenda agenda,
+            ReplicaScheduler scheduler,
             ReplicaTable replicas,
             PeerSet peers,
             Forwarding forwarding,
@@ -63,7 +63,7 @@ final class HostedReplica implements ReplicaHost {
             PartitionLog storage) {
         this.shard = shard;
         this.lifecycle = lifecycle;
-        this.agenda = shard.agenda();
+        this.scheduler = shard.scheduler();
         this.partition = partition;
         this.replica = new PartitionReplica(this, shard.peers(), placement, storage);
         this.reporter = new StatusReporter(replica);
@@ -135,7 +135,7 @@ final class HostedReplica implements ReplicaHost {
     public void wakeBy(long atNanos) {
         if (atNanos < timerAt) {
             timerAt = atNanos;
-            agenda.wake(this, atNanos);
+            scheduler.wake(this, atNanos);
         }
     }
 
@@ -143,7 +143,7 @@ final class HostedReplica implements ReplicaHost {
     public void touch() {
         if (!isTouched) {
             isTouched = true;
-            agenda.touch(this);
+            scheduler.touch(this);
         }
     }
 
@@ -171,7 +171,7 @@ final class HostedReplica implements ReplicaHost {
 
     @Override
     public void awaitSync() {
-        agenda.awaitSync(this);
+        scheduler.awaitSync(this);
     }
 
     @Override
@@ -198,7 +198,7 @@ final class HostedReplica implements ReplicaHost {
 
     @Override
     public void queuePage(Incarnation sender, PartitionSyncRequest request) {
-        agenda.queuePage(this, sender, request);
+        scheduler.queuePage(this, sender, request);
     }
 
     @Override
@@ -238,7 +238,7 @@ final class HostedReplica implements ReplicaHost {
 
     @Override
     public long now() {
-        return agenda.now();
+        return scheduler.now();
     }
 
     @Override

@@ -66,7 +66,7 @@ final class ReplicaLifecycle {
         hosted.onRemoved();
         replicas.remove(hosted);
         shard.resharding().link();
-        shard.agenda().dropPages(hosted);
+        shard.scheduler().dropPages(hosted);
         shard.ports().record(new EngineEvent.ReplicaRemoved(hosted.partition()));
     }
 

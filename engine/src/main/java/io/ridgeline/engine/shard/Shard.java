@@ -70,7 +70,7 @@ public final class Shard {
     private final Ports ports;
 
     private final SharedBudgets budgets;
-    private final Agenda agenda = new Agenda();
+    private final ReplicaScheduler scheduler = new ReplicaScheduler();
     private final ReplicaTable replicas;
     private final ReplicaLifecycle lifecycle;
     private final PeerSet peers;
@@ -100,7 +100,8 @@ public final class Shard {
                         new ByteBudget(limits.memory().buffered()));
         this.replicas = new ReplicaTable(settings.replicas());
         this.peers =
-                new PeerSet(settings, ports, replicas.opened(), new ContactListener(), agenda::now);
+                new PeerSet(
+                        settings, ports, replicas.opened(), new ContactListener(), scheduler::now);
         this.forwarding =
                 new Forwarding(
                         settings,
@@ -108,12 +109,12 @@ public final class Shard {
                         peers,
                         partition -> replicas.placements().get(partition),
                         random.nextLong() >>> 2,
-                        agenda::now,
+                        scheduler::now,
                         new LocalExecutor());
         this.resharding = new Resharding(replicas, ports, peers);
         this.childRouter =
                 new ChildRouter(
-                        resharding, replicas, this::executeInPartition, settings, agenda::now);
+                        resharding, replicas, this::executeInPartition, settings, scheduler::now);
         this.lifecycle =
                 new ReplicaLifecycle(
                         new HostedReplica.Services(
@@ -121,7 +122,7 @@ public final class Shard {
                                 ports,
                                 random,
                                 budgets,
-                                agenda,
+                                scheduler,
                                 replicas,
                                 peers,
                                 forwarding,
@@ -131,7 +132,7 @@ public final class Shard {
 
     /// Starts all replicas as followers. Called once, before all other methods.
     public void start(long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         lifecycle.start();
     }
 
@@ -148,7 +149,7 @@ public final class Shard {
             SortedMap<PartitionId, List<NodeId>> nodes,
             Lineage lineage,
             long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         lifecycle.onLayout(version, nodes, lineage);
     }
 
@@ -156,7 +157,7 @@ public final class Shard {
     /// [ShardSettings#replicas] contained it. Ignored once there is a layout. Called after
     /// [#start].
     public void found(PartitionId partition, List<NodeId> founders, long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         lifecycle.found(partition, founders);
     }
 
@@ -166,7 +167,7 @@ public final class Shard {
     ///
     /// @param frame must not change afterwards
     public void onMessage(NodeId from, ByteBuffer frame, long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         try {
             FrameReader messages = new FrameReader(frame);
             FrameHeader header = messages.header();
@@ -216,26 +217,26 @@ public final class Shard {
 
     /// There is a connection to a peer.
     public void onConnected(NodeId peer, long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         peers.onConnected(peer);
         replicas.callAll(replica -> replica.role().onNewContact(peer));
     }
 
     /// There is no connection to a peer any more.
     public void onDisconnected(NodeId peer, long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         peers.onDisconnected(peer);
     }
 
     private final class LocalExecutor implements RequestExecutor {
         @Override
         public void execute(ExecuteTransaction request) {
-            onExecute(request, agenda.now());
+            onExecute(request, scheduler.now());
         }
 
         @Override
         public void execute(ReadIndexRequest request) {
-            onReadIndex(request, agenda.now());
+            onReadIndex(request, scheduler.now());
         }
     }
 
@@ -277,7 +278,7 @@ public final class Shard {
 
     /// Appends events, or forwards the request to the coordinator.
     public void onExecute(ExecuteTransaction request, long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         if (resharding.lineage().contains(request.partition())) {
             childRouter.execute(request);
         } else {
@@ -309,7 +310,7 @@ public final class Shard {
 
     /// Answers up to which position a read may be served.
     public void onReadIndex(ReadIndexRequest request, long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         PartitionId partition = request.partition();
         HostedReplica hosted = replicas.get(partition);
         if (hosted != null) {
@@ -325,7 +326,7 @@ public final class Shard {
 
     /// Executes an operator's command.
     public void onCommand(AdminCommand command, long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         HostedReplica hosted = replicas.get(command.partition());
         if (hosted == null) {
             NodeId coordinator = forwarding.coordinator(command.partition());
@@ -340,7 +341,7 @@ public final class Shard {
     /// @return whether other replicas are asked for them
     public boolean onDamageReported(
             PartitionId partition, List<Condition.IndexRange> ranges, long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         boolean[] isRepairing = new boolean[1];
         replicas.call(partition, replica -> isRepairing[0] = replica.onDamageReported(ranges));
         return isRepairing[0];
@@ -362,48 +363,48 @@ public final class Shard {
 
     /// The time of [#nextTimerNanos] has come.
     public void onTimer(long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         needsSync = false;
         peers.onTimer();
         forwarding.onTimer();
-        agenda.runTimers();
+        scheduler.runTimers();
     }
 
     /// {@return the time at which [#onTimer] is due; the largest number if it is not}
     public long nextTimerNanos() {
-        if (agenda.hasPages() || needsSync) {
-            return agenda.now();
+        if (scheduler.hasPages() || needsSync) {
+            return scheduler.now();
         }
         return Math.min(
-                Math.min(peers.nextHeartbeatNanos(), agenda.nextTimerNanos()),
+                Math.min(peers.nextHeartbeatNanos(), scheduler.nextTimerNanos()),
                 Math.min(forwarding.earliestDeadline(), childRouter.dueNanos()));
     }
 
     /// Sends the messages that were gathered.
     public void endTurn(long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         lifecycle.endTurn();
         resharding.endTurn();
         childRouter.endTurn();
-        agenda.servePages(settings.limits().bulkBytesPerTurnMax());
-        agenda.endTurn();
+        scheduler.servePages(settings.limits().bulkBytesPerTurnMax());
+        scheduler.endTurn();
         peers.flush();
         needsSync = hasJustSynced && !lifecycle.hasStorageFailed() && bucket.isDirty();
         hasJustSynced = false;
-        if (syncStartedAt < 0 && agenda.awaitsSync()) {
+        if (syncStartedAt < 0 && scheduler.awaitsSync()) {
             syncStartedAt = nowNanos;
         }
     }
 
     /// The bucket's sync has succeeded: everything that was written before it is durable.
     public void onSynced(long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         long duration = syncStartedAt < 0 ? 0 : nowNanos - syncStartedAt;
         boolean slow = duration > settings.timings().syncLateNanos();
         peers.setDiskStalled(slow ? duration : 0);
         syncStartedAt = -1;
         hasJustSynced = true;
-        agenda.onSynced(!bucket.isDirty());
+        scheduler.onSynced(!bucket.isDirty());
         if (slow) {
             replicas.callAll(replica -> replica.role().onSlowDisk());
         }
@@ -412,7 +413,7 @@ public final class Shard {
     /// The owner noticed that the shard was not running for a while, so that the silence of others
     /// during that time shows nothing.
     public void onPaused(long pausedNanos, long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         peers.onPaused(pausedNanos);
     }
 
@@ -421,7 +422,7 @@ public final class Shard {
     /// The node is shutting down: refuses new writes and hands partitions over. The owner continues
     /// with turns until [#isDrained], or until the grace period is over.
     public void stop(long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         lifecycle.stop();
     }
 
@@ -435,13 +436,13 @@ public final class Shard {
     /// The bucket's sync, or another call, has failed. The bucket accepts nothing more, and all
     /// partitions stop.
     public void onStorageFailed(StorageException failure, long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         lifecycle.onStorageFailed(failure);
     }
 
     /// Stops all partitions until the process is restarted.
     public void halt(String reason, long nowNanos) {
-        agenda.setNow(nowNanos);
+        scheduler.setNow(nowNanos);
         lifecycle.haltAll(reason, Cause.PARTITION_STOPPED);
     }
 

@@ -31,7 +31,7 @@ final class AppendAcrossCall {
     /// The request, the parts with their tags, and the part that is on its way.
     private static final int COPIES_IN_MEMORY = 3;
 
-    private final AppendSteps steps;
+    private final AppendDependencies dependencies;
     private final NodeContext context;
     private final AdmissionControl admission;
     private final DriverHost driver;
@@ -39,12 +39,12 @@ final class AppendAcrossCall {
     private final CallAccess access = CallAccess.current();
 
     AppendAcrossCall(
-            AppendSteps steps,
+            AppendDependencies dependencies,
             NodeContext context,
             AdmissionControl admission,
             DriverHost driver,
             StreamObserver<EncodedMessage> response) {
-        this.steps = steps;
+        this.dependencies = dependencies;
         this.context = context;
         this.admission = admission;
         this.driver = driver;
@@ -55,8 +55,8 @@ final class AppendAcrossCall {
         try {
             AppendRequestParser.ParsedParts request =
                     AppendRequestParser.parseParts(
-                            message, steps.limits(), System.currentTimeMillis() * 1_000);
-            if (steps.check().isNeeded(request.parts())) {
+                            message, dependencies.limits(), System.currentTimeMillis() * 1_000);
+            if (dependencies.check().isNeeded(request.parts())) {
                 validate(request, callDeadlineNanos);
             } else {
                 start(request, callDeadlineNanos);
@@ -70,7 +70,8 @@ final class AppendAcrossCall {
 
     private void validate(AppendRequestParser.ParsedParts request, long callDeadlineNanos) {
         CompletableFuture<?> _ =
-                steps.check()
+                dependencies
+                        .check()
                         .check(request.parts())
                         .thenAccept(checked ->
                                 start(
@@ -98,7 +99,7 @@ final class AppendAcrossCall {
             Transaction events = Objects.requireNonNull(part.transaction());
             // A lock holds up all streams of the key.
             access.requireStream(events.partitionKey());
-            Refusal refusal = steps.router().check(part, events, access);
+            Refusal refusal = dependencies.router().check(part, events, access);
             if (refusal != null) {
                 throw new RefusedException(refusal);
             }
@@ -143,7 +144,7 @@ final class AppendAcrossCall {
                 .filter(_ -> reason instanceof AppendResult.VersionConflict)
                 .flatMap(part -> Stream.ofNullable(part.mismatch()))
                 .findFirst()
-                .orElseGet(() -> AppendRefusals.of(reason, steps.addresses()));
+                .orElseGet(() -> AppendRefusals.of(reason, dependencies.addresses()));
     }
 
     private void answer(List<String> keys, Map<String, AppendResult.Appended> byKey) {

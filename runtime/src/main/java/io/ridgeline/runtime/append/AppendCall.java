@@ -20,15 +20,18 @@ import org.jspecify.annotations.Nullable;
 /// An `Append` call.
 final class AppendCall extends ServerCall.Listener<byte[]> {
     private final ServerCall<byte[], EncodedMessage> call;
-    private final AppendSteps steps;
+    private final AppendDependencies dependencies;
     private final long deadlineNanos;
     private final CallAccess access = CallAccess.current();
     private byte @Nullable [] message;
     private @Nullable PendingAppend pending;
 
-    AppendCall(ServerCall<byte[], EncodedMessage> call, AppendSteps steps, long deadlineNanos) {
+    AppendCall(
+            ServerCall<byte[], EncodedMessage> call,
+            AppendDependencies dependencies,
+            long deadlineNanos) {
         this.call = call;
-        this.steps = steps;
+        this.dependencies = dependencies;
         this.deadlineNanos = deadlineNanos;
     }
 
@@ -58,14 +61,15 @@ final class AppendCall extends ServerCall.Listener<byte[]> {
         try {
             parsed =
                     AppendRequestParser.parseRequest(
-                            received, steps.limits(), System.currentTimeMillis() * 1_000);
+                            received, dependencies.limits(), System.currentTimeMillis() * 1_000);
         } catch (MalformedProtoException e) {
             close(Refusal.invalid("message", "is not an AppendRequest: " + e.getMessage()));
             return;
         }
         List<ParsedAppend> appends = List.of(parsed);
-        if (steps.check().isNeeded(appends)) {
-            CallFailure.endOnFailure(call, steps.check().check(appends).thenAccept(this::submit));
+        if (dependencies.check().isNeeded(appends)) {
+            CallFailure.endOnFailure(
+                    call, dependencies.check().check(appends).thenAccept(this::submit));
         } else {
             submit(appends);
         }
@@ -73,7 +77,7 @@ final class AppendCall extends ServerCall.Listener<byte[]> {
 
     private void submit(List<ParsedAppend> appends) {
         AppendRouter.RoutedAppends routed =
-                steps.router().route(appends, access, deadlineNanos, this::answer);
+                dependencies.router().route(appends, access, deadlineNanos, this::answer);
         pending = routed.appends().getFirst();
         boolean isRefused = routed.hasRefusals();
         routed.submit();
@@ -98,13 +102,13 @@ final class AppendCall extends ServerCall.Listener<byte[]> {
                 Partition forwarded = answered.forwardedPartition();
                 if (forwarded != null) {
                     AppendResponseWriter.writeResponseCoordinator(
-                            out, CoordinatorHint.of(forwarded, steps.addresses()));
+                            out, CoordinatorHint.of(forwarded, dependencies.addresses()));
                 }
                 call.sendHeaders(new Metadata());
                 call.sendMessage(out.toMessage());
                 call.close(Status.OK, new Metadata());
             } else if (result != null) {
-                close(AppendRefusals.of(result, steps.addresses()));
+                close(AppendRefusals.of(result, dependencies.addresses()));
             } else {
                 close(Refusal.of(ErrorCode.INTERNAL, "internal error: the append has no result"));
             }

@@ -16,7 +16,7 @@ public final class AppendService {
     private final NodeContext context;
     private final UnreadResponses unreadResponses;
     private final AdmissionControl admission;
-    private final AppendSteps steps;
+    private final AppendDependencies dependencies;
     private final DriverHost driver;
 
     /// @param remoteNodes the nodes that appends are forwarded to
@@ -33,8 +33,8 @@ public final class AppendService {
         this.unreadResponses = unreadResponses;
         admission = new AdmissionControl(memory);
         driver = new DriverHost(context);
-        steps =
-                new AppendSteps(
+        dependencies =
+                new AppendDependencies(
                         AppendLimits.of(config),
                         config.limits().callAppends(),
                         config.limits().callBytes().asLongValue(),
@@ -46,19 +46,19 @@ public final class AppendService {
     /// {@return the listener for an `Append` call}
     public ServerCall.Listener<byte[]> append(
             ServerCall<byte[], EncodedMessage> call, long callDeadlineNanos) {
-        return new AppendCall(call, steps, callDeadlineNanos).start();
+        return new AppendCall(call, dependencies, callDeadlineNanos).start();
     }
 
     /// {@return the listener for an `AppendStream` call}
     public ServerCall.Listener<byte[]> appendStream(
             ServerCall<byte[], EncodedMessage> call, long callDeadlineNanos) {
-        return new AppendStreamCall(call, steps, unreadResponses, callDeadlineNanos).start();
+        return new AppendStreamCall(call, dependencies, unreadResponses, callDeadlineNanos).start();
     }
 
     /// Answers an `AppendAcross` call.
     public void appendAcross(
             byte[] message, long callDeadlineNanos, StreamObserver<EncodedMessage> response) {
-        new AppendAcrossCall(steps, context, admission, driver, response)
+        new AppendAcrossCall(dependencies, context, admission, driver, response)
                 .start(message, callDeadlineNanos);
     }
 

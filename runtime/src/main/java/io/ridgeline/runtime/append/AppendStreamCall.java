@@ -40,7 +40,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
     private static final int ANSWER_BYTES = 300;
 
     private final ServerCall<byte[], EncodedMessage> call;
-    private final AppendSteps steps;
+    private final AppendDependencies dependencies;
     private final long deadlineNanos;
     private final CallAccess access = CallAccess.current();
     private final Queue<PendingAppend> pending = new ConcurrentLinkedQueue<>();
@@ -69,11 +69,11 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
 
     AppendStreamCall(
             ServerCall<byte[], EncodedMessage> call,
-            AppendSteps steps,
+            AppendDependencies dependencies,
             UnreadResponses unreadResponses,
             long deadlineNanos) {
         this.call = call;
-        this.steps = steps;
+        this.dependencies = dependencies;
         this.deadlineNanos = deadlineNanos;
         unread = unreadResponses.forCurrentCall(this::drain);
     }
@@ -96,7 +96,10 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         try {
             parsed =
                     AppendRequestParser.parseStreamRequest(
-                            message, steps.callAppendsMax(), steps.limits(), nowMicros());
+                            message,
+                            dependencies.callAppendsMax(),
+                            dependencies.limits(),
+                            nowMicros());
         } catch (RefusedException e) {
             endWith(e.refusal());
             return;
@@ -108,7 +111,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
             endWith(Refusal.invalid("appends", "is empty"));
             return;
         }
-        if (steps.check().isNeeded(parsed)) {
+        if (dependencies.check().isNeeded(parsed)) {
             validate(parsed);
         } else {
             submit(parsed);
@@ -120,7 +123,8 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         if (tracked != null && !tracked.pause()) {
             endWith(RequestLimiter.overloaded());
         }
-        CallFailure.endOnFailure(call, steps.check().check(parsed).thenAccept(this::onValidated));
+        CallFailure.endOnFailure(
+                call, dependencies.check().check(parsed).thenAccept(this::onValidated));
     }
 
     private void onValidated(List<ParsedAppend> checked) {
@@ -132,7 +136,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
 
     private void submit(List<ParsedAppend> parsed) {
         AppendRouter.RoutedAppends routed =
-                steps.router().route(parsed, access, deadlineNanos, this::drain);
+                dependencies.router().route(parsed, access, deadlineNanos, this::drain);
         long bytes = 0;
         for (PendingAppend append : routed.appends()) {
             bytes += append.bytes();
@@ -143,7 +147,9 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         pending.addAll(routed.appends());
         validating = false;
         routed.submit();
-        boolean pause = waiting >= steps.callAppendsMax() || waitingBytes >= steps.callBytesMax();
+        boolean pause =
+                waiting >= dependencies.callAppendsMax()
+                        || waitingBytes >= dependencies.callBytesMax();
         if (pause) {
             if (tracked != null && !tracked.pause()) {
                 endWith(RequestLimiter.overloaded());
@@ -253,7 +259,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         if (forwarded != null) {
             for (Partition partition : forwarded) {
                 AppendResponseWriter.writeCoordinator(
-                        out, CoordinatorHint.of(partition, steps.addresses()));
+                        out, CoordinatorHint.of(partition, dependencies.addresses()));
             }
         }
         unansweredAppends.addAndGet(-results);
@@ -267,8 +273,8 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         if (paused
                 && !cancelled
                 && !closed
-                && unansweredAppends.get() <= steps.callAppendsMax() / 2
-                && unansweredBytes.get() <= steps.callBytesMax() / 2) {
+                && unansweredAppends.get() <= dependencies.callAppendsMax() / 2
+                && unansweredBytes.get() <= dependencies.callBytesMax() / 2) {
             paused = false;
             if (tracked != null) {
                 tracked.resume();
@@ -285,7 +291,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
             AppendResponseWriter.writeResult(out, appended);
         } else if (append.result() != null) {
             AppendResponseWriter.writeResult(
-                    out, AppendRefusals.of(append.result(), steps.addresses()));
+                    out, AppendRefusals.of(append.result(), dependencies.addresses()));
         }
     }
 }

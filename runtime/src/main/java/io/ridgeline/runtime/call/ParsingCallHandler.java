@@ -33,7 +33,7 @@ public final class ParsingCallHandler<Q extends MessageLite>
             Parser<Q> parser, Function<Q, MessageLite> answer) {
         ServerCallHandler<Q, EncodedMessage> handler =
                 ServerCalls.asyncUnaryCall((request, observer) ->
-                        Answers.answer(
+                        UnaryResponses.answer(
                                 observer,
                                 () ->
                                         CompletableFuture.completedFuture(

@@ -3,7 +3,7 @@ package io.ridgeline.runtime.read;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.runtime.call.StreamingCall.Step;
-import io.ridgeline.runtime.read.cursor.Trims;
+import io.ridgeline.runtime.read.cursor.HiddenEventLookup;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.Positions;
@@ -131,7 +131,7 @@ final class EventLookupReading implements Reading {
         while (event.next()) {
             if (event.place() == location.place()) {
                 return context.access().canSee(event)
-                        && Trims.of(
+                        && HiddenEventLookup.of(
                                         transaction.streams().get(event.streamPlace()),
                                         partition,
                                         readableIndex(partition))

@@ -36,8 +36,8 @@ class CallFailureTest {
     private final Call call = new Call();
     private final NodeContext node =
             new NodeContext(new NodeId("a"), () -> null, new Addresses(_ -> ""));
-    private final AppendSteps steps =
-            new AppendSteps(
+    private final AppendDependencies dependencies =
+            new AppendDependencies(
                     new AppendLimits(1_000, 1_000, 10, 100, 10, 1_000, 1_000),
                     10,
                     1_000,
@@ -63,7 +63,7 @@ class CallFailureTest {
 
     @Test
     void anInternalErrorEndsAnAppendCall() {
-        var listener = new AppendCall(call, steps, Long.MAX_VALUE).start();
+        var listener = new AppendCall(call, dependencies, Long.MAX_VALUE).start();
         listener.onMessage(REQUEST.toByteArray());
         listener.onHalfClose();
 
@@ -75,7 +75,7 @@ class CallFailureTest {
         var listener =
                 new AppendStreamCall(
                                 call,
-                                steps,
+                                dependencies,
                                 new UnreadResponses(new MemoryShare(1_000)),
                                 Long.MAX_VALUE)
                         .start();
@@ -88,7 +88,7 @@ class CallFailureTest {
     @Test
     void aCancelledCallIsNotClosedAgain() {
         call.cancelled = true;
-        var listener = new AppendCall(call, steps, Long.MAX_VALUE).start();
+        var listener = new AppendCall(call, dependencies, Long.MAX_VALUE).start();
         listener.onMessage(REQUEST.toByteArray());
         listener.onHalfClose();
 

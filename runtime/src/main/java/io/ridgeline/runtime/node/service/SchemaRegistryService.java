@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.node.service;
 
-import static io.ridgeline.runtime.call.Answers.answer;
+import static io.ridgeline.runtime.call.UnaryResponses.answer;
 
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;

@@ -190,7 +190,7 @@ public final class PartitionCursor {
             // A subscription does not search this range again.
             next = direction == Direction.FORWARD ? Math.max(next, end.lastSequence() + 1) : -1;
         }
-        return readEntries(entries, Trims.among(entries, partition, end.index()), sink);
+        return readEntries(entries, HiddenEventLookup.among(entries, partition, end.index()), sink);
     }
 
     private boolean readKey(QueryCursor matches, ReadIndex.UpTo end, int bytesMax, EventSink sink) {
@@ -202,7 +202,7 @@ public final class PartitionCursor {
                 end.index(),
                 end.lastSequence(),
                 bytesMax,
-                entries -> Trims.among(entries, partition, end.index()),
+                entries -> HiddenEventLookup.among(entries, partition, end.index()),
                 (transaction, event) -> sink.accept(partition, transaction, event));
         if (!partition.published().readable()) {
             // A log that was just deleted for a rebuild has no matches, which proves nothing.
@@ -223,7 +223,7 @@ public final class PartitionCursor {
             afterSequence = -1;
         }
         LogReader reader = partition.reader();
-        HiddenEvents hidden = Trims.of(key, partition, lastIndex);
+        HiddenEvents hidden = HiddenEventLookup.of(key, partition, lastIndex);
         if (next < hidden.firstVersion(key)) {
             if (direction == Direction.BACKWARD) {
                 return false;

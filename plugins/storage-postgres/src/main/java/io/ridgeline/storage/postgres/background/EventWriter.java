@@ -5,8 +5,8 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StorageException.Kind;
 import io.ridgeline.storage.postgres.connection.Database;
-import io.ridgeline.storage.postgres.sql.Queries;
 import io.ridgeline.storage.postgres.sql.SqlBatch;
+import io.ridgeline.storage.postgres.sql.SqlQueries;
 import io.ridgeline.storage.postgres.table.EventTable;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -108,7 +108,7 @@ public final class EventWriter {
 
     private static boolean isWritten(Connection connection, Integer[] partitions, Long[] last)
             throws SQLException {
-        return Queries.number(
+        return SqlQueries.number(
                         connection,
                         0,
                         COUNT_MOVED,

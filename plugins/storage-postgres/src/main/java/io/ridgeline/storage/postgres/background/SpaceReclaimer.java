@@ -2,8 +2,8 @@ package io.ridgeline.storage.postgres.background;
 
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.storage.postgres.connection.Database;
-import io.ridgeline.storage.postgres.sql.Queries;
 import io.ridgeline.storage.postgres.sql.SqlBatch;
+import io.ridgeline.storage.postgres.sql.SqlQueries;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -67,7 +67,7 @@ public final class SpaceReclaimer {
 
     /// {@return false if no removed log is left}
     private boolean deleteRows(Connection connection) throws SQLException {
-        long found = Queries.number(connection, Long.MAX_VALUE, LOCK_REMOVED, bucket);
+        long found = SqlQueries.number(connection, Long.MAX_VALUE, LOCK_REMOVED, bucket);
         if (found == Long.MAX_VALUE) {
             return false;
         }

@@ -3,7 +3,7 @@ package io.ridgeline.storage.postgres.connection;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StorageException.Kind;
-import io.ridgeline.storage.postgres.sql.Queries;
+import io.ridgeline.storage.postgres.sql.SqlQueries;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -69,7 +69,7 @@ public final class KnownCommits {
         Map<Integer, Long> knownSyncs = Map.copyOf(syncs);
         Map<Integer, Long> knownIndexed = Map.copyOf(indexed);
         Map<String, Long> knownValues = Map.copyOf(valueChecksums);
-        long storedRun = Queries.number(connection, 0, "SELECT run FROM owner");
+        long storedRun = SqlQueries.number(connection, 0, "SELECT run FROM owner");
         if (storedRun > run) {
             throw OwnerLock.replaced();
         }
@@ -108,7 +108,7 @@ public final class KnownCommits {
         Object[] parameters = {timeline, run, connection.createArrayOf("int4", loaded.toArray())};
         String outdated = "lineage <> ? AND run = ? AND bucket = ANY (?)";
         // A server that is read-only for a while can still answer queries.
-        if (Queries.number(
+        if (SqlQueries.number(
                         connection, 0, "SELECT count(*) FROM bucket WHERE " + outdated, parameters)
                 == 0) {
             return;

@@ -1,6 +1,6 @@
 package io.ridgeline.storage.postgres.connection;
 
-import io.ridgeline.storage.postgres.sql.Queries;
+import io.ridgeline.storage.postgres.sql.SqlQueries;
 import io.ridgeline.storage.postgres.sql.StoredText;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -111,7 +111,7 @@ public final class ServerSettings {
         try (Connection first = pool.dataSource().getConnection();
                 Connection second = pool.dataSource().getConnection()) {
             boolean isNew =
-                    Queries.number(
+                    SqlQueries.number(
                                     first,
                                     0,
                                     "SELECT count(to_regclass(?))",

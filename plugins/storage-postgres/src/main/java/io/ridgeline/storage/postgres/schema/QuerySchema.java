@@ -4,7 +4,7 @@ import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StorageException.Kind;
 import io.ridgeline.storage.postgres.connection.ConnectionPool;
 import io.ridgeline.storage.postgres.connection.Database;
-import io.ridgeline.storage.postgres.sql.Queries;
+import io.ridgeline.storage.postgres.sql.SqlQueries;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -32,18 +32,18 @@ public final class QuerySchema {
     private QuerySchema() {}
 
     public static boolean exists(Connection connection) throws SQLException {
-        return Queries.number(connection, 0, "SELECT count(to_regclass('event_tag'))") > 0;
+        return SqlQueries.number(connection, 0, "SELECT count(to_regclass('event_tag'))") > 0;
     }
 
     /// {@return whether the tables for filters and for the names of streams exist}
     public static boolean indexesFilters(Connection connection) throws SQLException {
-        return Queries.number(connection, 0, "SELECT count(to_regclass('event_term'))") > 0;
+        return SqlQueries.number(connection, 0, "SELECT count(to_regclass('event_term'))") > 0;
     }
 
     private static long version(Connection connection) throws SQLException {
-        return Queries.number(connection, 0, "SELECT count(to_regclass('query_version'))") == 0
+        return SqlQueries.number(connection, 0, "SELECT count(to_regclass('query_version'))") == 0
                 ? 0
-                : Queries.number(
+                : SqlQueries.number(
                         connection, 0, "SELECT max(version::int) FROM query_version WHERE success");
     }
 
@@ -67,7 +67,7 @@ public final class QuerySchema {
         // 7dbcdf86 has run the first script without recording it.
         boolean exists = exists(connection);
         if (!indexesFilters(connection)
-                && Queries.number(connection, 0, "SELECT 1 FROM replica LIMIT 1") > 0) {
+                && SqlQueries.number(connection, 0, "SELECT 1 FROM replica LIMIT 1") > 0) {
             LOG.log(
                     System.Logger.Level.INFO,
                     "indexing the streams, types and tags of all events; the node starts when this is done");

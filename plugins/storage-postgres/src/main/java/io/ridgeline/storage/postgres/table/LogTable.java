@@ -6,8 +6,8 @@ import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
-import io.ridgeline.storage.postgres.sql.Queries;
 import io.ridgeline.storage.postgres.sql.SqlBatch;
+import io.ridgeline.storage.postgres.sql.SqlQueries;
 import io.ridgeline.storage.postgres.sql.StoredText;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -216,7 +216,7 @@ public final class LogTable {
 
     public static long epoch(Connection connection, PartitionId partition, long index)
             throws SQLException {
-        return Queries.number(
+        return SqlQueries.number(
                 connection,
                 -1,
                 "SELECT epoch FROM entry WHERE partition = ? AND index = ?",
@@ -227,7 +227,7 @@ public final class LogTable {
     /// {@return the sequence after the events up to an index; 0 if there is no such entry}
     public static long nextSequence(Connection connection, PartitionId partition, long index)
             throws SQLException {
-        return Queries.number(
+        return SqlQueries.number(
                 connection,
                 0,
                 "SELECT next_sequence FROM entry WHERE partition = ? AND index = ?",
@@ -240,7 +240,7 @@ public final class LogTable {
     public static long indexOfSequence(
             Connection connection, PartitionId partition, long sequence, Direction direction)
             throws SQLException {
-        return Queries.number(
+        return SqlQueries.number(
                 connection,
                 -1,
                 direction == Direction.FORWARD
@@ -255,7 +255,7 @@ public final class LogTable {
     public static long lastVersion(Connection connection, PartitionId partition, StreamKey stream)
             throws SQLException {
         StoredText stored = StoredText.of(connection);
-        return Queries.number(
+        return SqlQueries.number(
                 connection,
                 -1,
                 "SELECT version FROM event WHERE stream = ? AND partition_key = ? AND partition = ?"
@@ -313,8 +313,9 @@ public final class LogTable {
         StoredText stored = StoredText.of(connection);
         String sql = "SELECT index FROM event WHERE id = ? AND partition = ? AND index <= ?";
         return partitionKey == null
-                ? Queries.number(connection, -1, sql + " LIMIT 1", id, partition.value(), lastIndex)
-                : Queries.number(
+                ? SqlQueries.number(
+                        connection, -1, sql + " LIMIT 1", id, partition.value(), lastIndex)
+                : SqlQueries.number(
                         connection,
                         -1,
                         sql + " AND partition_key = ?",

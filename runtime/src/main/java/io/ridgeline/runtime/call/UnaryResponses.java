@@ -12,10 +12,10 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /// Ends unary calls with a response, or with the error for a failure.
-public final class Answers {
-    private static final Logger LOG = Logger.getLogger(Answers.class);
+public final class UnaryResponses {
+    private static final Logger LOG = Logger.getLogger(UnaryResponses.class);
 
-    private Answers() {}
+    private UnaryResponses() {}
 
     /// Answers a call once its work is done.
     ///

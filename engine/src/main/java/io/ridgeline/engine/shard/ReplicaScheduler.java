@@ -10,7 +10,7 @@ import java.util.Queue;
 
 /// The time of the current input, and the work for which replicas wait: timers, the end of the
 /// turn, the next sync, and pages to be served.
-final class Agenda {
+final class ReplicaScheduler {
     private static final long PAGES_PER_TURN_MAX = 64;
 
     private final PriorityQueue<Timer> timers = new PriorityQueue<>();

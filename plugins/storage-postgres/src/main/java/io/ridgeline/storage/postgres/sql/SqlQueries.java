@@ -6,8 +6,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 
 /// Runs small queries.
-public final class Queries {
-    private Queries() {}
+public final class SqlQueries {
+    private SqlQueries() {}
 
     /// {@return the number that a query finds}
     ///

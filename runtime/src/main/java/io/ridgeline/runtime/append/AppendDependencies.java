@@ -7,7 +7,7 @@ import io.ridgeline.runtime.refusal.Addresses;
 ///
 /// @param callAppendsMax the maximum number of unanswered appends of one call
 /// @param callBytesMax the maximum sum of their bytes
-record AppendSteps(
+record AppendDependencies(
         AppendLimits limits,
         int callAppendsMax,
         long callBytesMax,

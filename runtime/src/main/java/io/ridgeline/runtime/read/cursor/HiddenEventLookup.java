@@ -10,8 +10,8 @@ import java.util.function.BiFunction;
 
 /// Finds the hidden events of a partition: those that it has skipped or trimmed, and the trims of
 /// its descendants on this node, which reach it a moment later (E12). May block on the disk.
-public final class Trims {
-    private Trims() {}
+public final class HiddenEventLookup {
+    private HiddenEventLookup() {}
 
     /// {@return the hidden events of a stream}
     ///
