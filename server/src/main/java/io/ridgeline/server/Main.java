@@ -95,7 +95,8 @@ public final class Main {
         return ConfigLoader.load(NodeArguments.of(line).properties(), line.value("--config"));
     }
 
-    /// The default transport has no identity. A user who asks for one is about to set up a cluster.
+    /// Loads the configuration with the cluster transport in place of the default one, which has no
+    /// identity. Only a cluster needs an identity.
     private static NodeConfiguration withIdentity(Arguments line) {
         NodeConfiguration configuration = configuration(line);
         if (!transportIsDefault(configuration)) {

@@ -26,7 +26,7 @@ final class QuorumCommand extends PartitionSubcommand {
     @Option(
             names = "--write",
             paramLabel = "N",
-            description = "The replicas that must store a write; by default as before.")
+            description = "The replicas that must store a write; by default the current number.")
     @Nullable Integer write;
 
     @Option(

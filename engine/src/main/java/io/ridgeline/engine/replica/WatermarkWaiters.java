@@ -3,7 +3,7 @@ package io.ridgeline.engine.replica;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
 
-/// The requests that wait for the watermark of a replica, whatever its role is.
+/// Holds the requests that wait for the watermark of a replica, in any role.
 final class WatermarkWaiters {
     private final ReplicaLog log;
     private final ReplicaContext context;
