@@ -12,7 +12,8 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.MissingParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 @NullMarked
 class DevArgumentsTest {
@@ -47,20 +48,21 @@ class DevArgumentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "--nodes 0",
-                "--nodes 8",
-                "--nodes",
-                "--base-port -1",
-                "--what 1",
-                "stop",
-                "restart n1 n2",
-                "-D=x",
-                "--nodes three"
-            })
-    void invalidArgumentsAreRefused(String arguments) {
+    @ValueSource(strings = {"--nodes 0", "--nodes 8", "--nodes three", "--base-port -1", "-D=x"})
+    void invalidValuesAreRefused(String arguments) {
+        assertThatThrownBy(() -> parse(arguments)).isExactlyInstanceOf(UsageException.class);
+    }
+
+    @Test
+    void optionWithoutItsValueIsRefused() {
+        assertThatThrownBy(() -> parse("--nodes"))
+                .isExactlyInstanceOf(MissingParameterException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--what 1", "stop", "restart n1 n2"})
+    void unknownArgumentsAreRefused(String arguments) {
         assertThatThrownBy(() -> parse(arguments))
-                .isInstanceOfAny(UsageException.class, ParameterException.class);
+                .isExactlyInstanceOf(UnmatchedArgumentException.class);
     }
 }
