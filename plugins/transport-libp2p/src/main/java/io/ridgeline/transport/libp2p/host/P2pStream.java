@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
 /// All methods must be called on the connection's event loop, see [P2pConnection#execute].
 public interface P2pStream {
 
-    /// {@return the negotiated protocol id}
-    String protocol();
-
     P2pConnection connection();
 
     /// Replaces the reader.

@@ -2,8 +2,6 @@ package io.ridgeline.transport.libp2p.identity;
 
 import io.ridgeline.transport.libp2p.multiformats.MalformedException;
 import io.ridgeline.transport.libp2p.multiformats.PeerId;
-import io.ridgeline.transport.libp2p.protobuf.ProtobufReader;
-import io.ridgeline.transport.libp2p.protobuf.ProtobufWriter;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -16,8 +14,6 @@ import java.util.HexFormat;
 
 /// The Ed25519 key pair that identifies a node.
 public final class IdentityKey {
-    private static final int TYPE = 1;
-    private static final int DATA = 2;
     private static final int SEED_BYTES = 32;
     private static final int DATA_BYTES = SEED_BYTES + PublicKey.RAW_BYTES;
     private static final byte[] PKCS8_PREFIX =
@@ -61,22 +57,7 @@ public final class IdentityKey {
     ///
     /// @throws MalformedException if the message is invalid, or its public key does not match
     public static IdentityKey decode(byte[] message) {
-        ProtobufReader reader = new ProtobufReader(message);
-        long type = -1;
-        byte[] data = {};
-        for (int field = reader.nextField(); field != 0; field = reader.nextField()) {
-            switch (field) {
-                case TYPE -> type = reader.varint();
-                case DATA -> data = reader.bytes(message.length);
-                default ->
-                        throw new MalformedException(
-                                "unexpected field " + field + " in a private key");
-            }
-        }
-        if (type != PublicKey.ED25519) {
-            throw new MalformedException("key type " + type + ", expected 1 (Ed25519)");
-        }
-        IdentityKey key = ofData(data);
+        IdentityKey key = ofData(KeyMessage.decode(message, "private"));
         // The JDK cannot derive the public key from the seed, so verify a signature instead.
         byte[] probe = {1, 2, 3};
         if (!key.publicKey.verify(probe, key.sign(probe))) {
@@ -106,7 +87,7 @@ public final class IdentityKey {
     public byte[] encode() {
         byte[] data = Arrays.copyOf(seed, DATA_BYTES);
         System.arraycopy(publicKey.raw(), 0, data, SEED_BYTES, PublicKey.RAW_BYTES);
-        return new ProtobufWriter().varint(TYPE, PublicKey.ED25519).bytes(DATA, data).toBytes();
+        return KeyMessage.encode(data);
     }
 
     /// {@return the public key}

@@ -2,8 +2,6 @@ package io.ridgeline.transport.libp2p.identity;
 
 import io.ridgeline.transport.libp2p.multiformats.MalformedException;
 import io.ridgeline.transport.libp2p.multiformats.PeerId;
-import io.ridgeline.transport.libp2p.protobuf.ProtobufReader;
-import io.ridgeline.transport.libp2p.protobuf.ProtobufWriter;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.Signature;
@@ -15,11 +13,8 @@ import java.util.HexFormat;
 /// The public key of a peer's identity. Supports Ed25519 only, which every libp2p implementation
 /// has; a single key type leaves less room for mistakes.
 public final class PublicKey {
-    static final int ED25519 = 1;
     static final int RAW_BYTES = 32;
 
-    private static final int TYPE = 1;
-    private static final int DATA = 2;
     private static final byte[] X509_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
 
     private final byte[] raw;
@@ -50,22 +45,7 @@ public final class PublicKey {
     ///
     /// @throws MalformedException if the message is invalid or has another key type
     public static PublicKey decode(byte[] message) {
-        ProtobufReader reader = new ProtobufReader(message);
-        long type = -1;
-        byte[] data = {};
-        for (int field = reader.nextField(); field != 0; field = reader.nextField()) {
-            switch (field) {
-                case TYPE -> type = reader.varint();
-                case DATA -> data = reader.bytes(message.length);
-                default ->
-                        throw new MalformedException(
-                                "unexpected field " + field + " in a public key");
-            }
-        }
-        if (type != ED25519) {
-            throw new MalformedException("key type " + type + ", expected 1 (Ed25519)");
-        }
-        PublicKey key = ofRaw(data);
+        PublicKey key = ofRaw(KeyMessage.decode(message, "public"));
         // The PeerId contains these bytes, so a second encoding would be a second identity.
         if (!Arrays.equals(key.encode(), message)) {
             throw new MalformedException("the public key is not in its canonical encoding");
@@ -75,7 +55,7 @@ public final class PublicKey {
 
     /// {@return the libp2p `PublicKey` message}
     public byte[] encode() {
-        return new ProtobufWriter().varint(TYPE, ED25519).bytes(DATA, raw).toBytes();
+        return KeyMessage.encode(raw);
     }
 
     byte[] raw() {

@@ -22,11 +22,6 @@ final class MuxedStream implements P2pStream {
     }
 
     @Override
-    public String protocol() {
-        return protocol;
-    }
-
-    @Override
     public P2pConnection connection() {
         return connection;
     }
