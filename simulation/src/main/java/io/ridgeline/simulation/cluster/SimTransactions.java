@@ -87,12 +87,7 @@ public final class SimTransactions {
                             node.nowNanos() + timeoutNanos,
                             transaction
                                     .onRequest()
-                                    .andThen(result ->
-                                            cluster.coverage()
-                                                    .count(
-                                                            "transaction."
-                                                                    + result.getClass()
-                                                                            .getSimpleName()))
+                                    .andThen(counter("transaction."))
                                     .andThen(reply));
         }
     }
@@ -110,14 +105,7 @@ public final class SimTransactions {
                     .start(
                             transfer.transaction(),
                             node.nowNanos() + timeoutNanos,
-                            transfer.onRequest()
-                                    .andThen(result ->
-                                            cluster.coverage()
-                                                    .count(
-                                                            "transfer."
-                                                                    + result.getClass()
-                                                                            .getSimpleName()))
-                                    .andThen(reply));
+                            transfer.onRequest().andThen(counter("transfer.")).andThen(reply));
         }
     }
 
@@ -242,5 +230,9 @@ public final class SimTransactions {
                                 }
                             });
         }
+    }
+
+    private Consumer<TransactionResult> counter(String prefix) {
+        return result -> cluster.coverage().count(prefix + result.getClass().getSimpleName());
     }
 }

@@ -59,8 +59,7 @@ final class DataLossScenarios {
     /// B promises to C, and its disk is wiped. A readmits B, and confirms X with B and E. Only then
     /// does C's request reach D, which lacks X. C must not count the promise of the wiped B.
     private static void requestHeldPastWipe(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
         SimNode d = driver.otherThan(a, b, c);
@@ -88,8 +87,7 @@ final class DataLossScenarios {
     /// B is wiped and readmitted, and then C is wiped. The power of A and B fails before any
     /// replica has saved a watermark. A and B must still be able to continue.
     private static void wipedOneAfterTheOther(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
         driver.appendAcknowledged(a);
@@ -112,8 +110,7 @@ final class DataLossScenarios {
     /// A and B acknowledge X without C. The disk of B is replaced, and A fails. B and C must not
     /// elect a coordinator, as neither has X.
     private static void emptyDiskWithOldStorageId(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
         driver.run(0.5);
@@ -129,8 +126,7 @@ final class DataLossScenarios {
     /// The process of B is killed while X is only in its page cache. B recovers and acknowledges X,
     /// and its power fails. A fails, too. X must survive.
     private static void recoveredThenPowerCut(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
         driver.run(0.5);
@@ -152,8 +148,7 @@ final class DataLossScenarios {
     /// The disk of B is restored from an old image while A coordinates. A notices, and B starts
     /// again as a blank replica.
     private static void oldImage(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         driver.appendAcknowledged(a);
         driver.run(0.5);
@@ -173,8 +168,7 @@ final class DataLossScenarios {
     /// A bit flips in the last entry that B has acknowledged, and A fails. B must not vote without
     /// this entry.
     private static void lastEntryDamaged(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
         driver.run(0.5);
@@ -191,8 +185,7 @@ final class DataLossScenarios {
     /// B has a damaged confirmed entry, receives no pages to repair it, and A fails. Although B is
     /// the oldest remaining replica, C must take over.
     private static void damagedOldestReplica(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
         for (int i = 0; i < 5; i++) {

@@ -187,8 +187,7 @@ final class MessageScenarios {
     }
 
     private static SimNode[] startFive(ScenarioDriver driver, int appends) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
         SimNode d = driver.otherThan(a, b, c);
@@ -235,8 +234,7 @@ final class MessageScenarios {
 
     /// B receives a message of history 1 while all replicas are in history 0.
     private static void otherHistory(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         driver.appendAcknowledged(a);
         driver.sendForged(
@@ -261,8 +259,7 @@ final class MessageScenarios {
     /// A begins a round for a read, and is deposed. A conflict that arrives later must not be
     /// answered when this round ends.
     private static void staleConflict(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         driver.appendAcknowledged(a);
         driver.run(0.5);
@@ -283,8 +280,7 @@ final class MessageScenarios {
 
     /// B learns during a sync that the entries being synced are confirmed. Then its power fails.
     private static void earlyWatermark(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         driver.appendAcknowledged(a);
         driver.run(0.5);
@@ -301,8 +297,7 @@ final class MessageScenarios {
 
     /// A and B promise epoch after epoch while C is isolated. Then C must take over.
     private static void candidateWithOldEpoch(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
         driver.appendAcknowledged(a);
@@ -322,8 +317,7 @@ final class MessageScenarios {
 
     /// All acknowledgements of the last write are lost. It must still be confirmed.
     private static void lastAckLost(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         driver.appendAcknowledged(a);
         driver.run(0.5);
         long before = driver.watermark(a);
@@ -336,8 +330,7 @@ final class MessageScenarios {
 
     /// Heartbeats of B arrive after its restart. They must be refused.
     private static void oldIncarnation(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         driver.run(0.5);
         driver.hold(b, a, NodeMessage.Heartbeat.class, 3_000_000_000L);
@@ -355,8 +348,7 @@ final class MessageScenarios {
 
     /// C sends a write in the epoch that A coordinates. B must refuse it.
     private static void secondCoordinator(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
         driver.appendAcknowledged(a);
@@ -383,8 +375,7 @@ final class MessageScenarios {
 
     /// A is deposed while it is isolated, and must not serve a read that arrives afterwards.
     private static void staleRead(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         driver.appendAcknowledged(a);
         // A conflict begins a round, which must not serve a read that arrives later.
@@ -421,8 +412,7 @@ final class MessageScenarios {
     /// C buffers a write of A, because the one before it is missing. Then B takes over. C must not
     /// apply the buffered write in the new epoch.
     private static void oldBuffer(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
         driver.appendAcknowledged(a);

@@ -35,6 +35,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -123,12 +124,15 @@ public final class ScenarioDriver {
     }
 
     /// Starts all nodes one after the other, and waits for a coordinator.
-    public void startAll() {
+    ///
+    /// @return the coordinator
+    public SimNode startAll() {
         for (SimNode node : cluster.nodes()) {
             cluster.start(node);
             run(0.02);
         }
         await("coordinator", 30, () -> coordinator() != null);
+        return Objects.requireNonNull(coordinator());
     }
 
     /// {@return the node that coordinates the partition in the highest epoch, or null}

@@ -71,8 +71,7 @@ final class TakeoverScenarios {
     /// After a restart, A is a follower. B and C, which cannot talk to each other, ask A for a
     /// promise in the same epoch.
     private static void twoCandidates(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
         driver.appendAcknowledged(a);
@@ -96,8 +95,7 @@ final class TakeoverScenarios {
 
     /// {A, B} and {C, D} cannot talk to each other. B and C try to take over in the same epoch.
     private static void twoHalves(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
         SimNode d = driver.otherThan(a, b, c);
@@ -115,8 +113,7 @@ final class TakeoverScenarios {
 
     /// B is syncing X when C asks it for a promise.
     private static void promiseInFlight(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
         driver.run(0.5);
@@ -136,8 +133,7 @@ final class TakeoverScenarios {
 
     /// A loses power, and restarts before another node notices.
     private static void quickRestart(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         driver.run(0.5);
         driver.cutBoth(a, b);
@@ -154,8 +150,7 @@ final class TakeoverScenarios {
     /// A can send to all nodes, but receives nothing. The others must take over within the time
     /// limit.
     private static void deafCoordinator(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
         driver.appendAcknowledged(a);
@@ -169,8 +164,7 @@ final class TakeoverScenarios {
 
     /// C is isolated for a minute, and must return with the same epoch.
     private static void isolatedReplica(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode c = driver.otherThan(a, driver.otherThan(a));
         driver.appendAcknowledged(a);
         long before = driver.epoch(c);
@@ -207,8 +201,7 @@ final class TakeoverScenarios {
     /// B has a slow disk and copies many pages as a candidate. C, D and E have nothing to copy, but
     /// must wait for it.
     private static void slowCandidate(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         SimNode b = driver.otherThan(a);
         driver.appendAcknowledged(a);
         driver.run(0.5);
@@ -241,8 +234,7 @@ final class TakeoverScenarios {
 
     /// No disk has space left for client writes. The takeover uses the reserved space.
     private static void fullDisks(ScenarioDriver driver) {
-        driver.startAll();
-        SimNode a = driver.awaitCoordinator();
+        SimNode a = driver.startAll();
         driver.appendAcknowledged(a);
         driver.run(0.5);
         driver.cluster().nodes().forEach(node -> node.storage().setFull(true));
