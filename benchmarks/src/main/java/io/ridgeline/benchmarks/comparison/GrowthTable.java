@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
@@ -106,7 +105,7 @@ final class GrowthTable {
         // After a restart, nothing is cached.
         dropPageCache(folder);
         try (RidgelineCluster cluster = start();
-                RidgelineClient client = connect(cluster)) {
+                RidgelineClient client = cluster.connect()) {
             // The newest streams warm up the code, but not the caches for the oldest ones.
             readMicros(client, streams - MEASURED_STREAMS, 1);
             double cold = readMicros(client, 0, READ_DISTANCE);
@@ -122,14 +121,6 @@ final class GrowthTable {
         return new RidgelineCluster(root, folder, NODES, seconds, warmUpSeconds);
     }
 
-    /// A short interruption must not end a run of several hours.
-    private static RidgelineClient connect(RidgelineCluster cluster) {
-        return RidgelineClient.builder()
-                .servers(cluster.servers())
-                .timeout(Duration.ofMinutes(1))
-                .build();
-    }
-
     /// Writes streams of 100 events each, until the store has a number of them.
     ///
     /// @return events per second
@@ -137,7 +128,7 @@ final class GrowthTable {
         byte[] data = DATA.getBytes(StandardCharsets.UTF_8);
         int first = streams;
         long began = System.nanoTime();
-        try (RidgelineClient client = connect(cluster);
+        try (RidgelineClient client = cluster.connect();
                 Appender appender = client.appender()) {
             while (streams < target) {
                 Append append = client.append(name(streams));

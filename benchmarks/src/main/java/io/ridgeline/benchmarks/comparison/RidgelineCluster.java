@@ -2,6 +2,7 @@ package io.ridgeline.benchmarks.comparison;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -190,5 +191,11 @@ final class RidgelineCluster implements RatedContender {
     @Override
     public void close() {
         Processes.stop(process);
+    }
+
+    /// {@return a client with a long timeout} A short interruption must not end a run of several
+    /// hours.
+    RidgelineClient connect() {
+        return RidgelineClient.builder().servers(servers()).timeout(Duration.ofMinutes(1)).build();
     }
 }

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -74,8 +73,8 @@ final class SearchTable {
     String measure() throws IOException {
         try (RidgelineCluster smallNode = start("small");
                 RidgelineCluster largeNode = start("large");
-                RidgelineClient small = connect(smallNode);
-                RidgelineClient large = connect(largeNode)) {
+                RidgelineClient small = smallNode.connect();
+                RidgelineClient large = largeNode.connect()) {
             int events = database == null ? SMALL_EVENTS : SMALL_EVENTS_IN_POSTGRES;
             fill(large, GROWTH * events);
             fill(small, events);
@@ -117,13 +116,6 @@ final class SearchTable {
                         "-Dridgeline.storage.postgres.url=" + database.jdbcUrl(),
                         "-Dridgeline.storage.postgres.username=postgres",
                         "-Dridgeline.storage.postgres.schema=" + name);
-    }
-
-    private static RidgelineClient connect(RidgelineCluster node) {
-        return RidgelineClient.builder()
-                .servers(node.servers())
-                .timeout(Duration.ofMinutes(1))
-                .build();
     }
 
     /// Writes streams of ten events, with the hits at even distances between them.
