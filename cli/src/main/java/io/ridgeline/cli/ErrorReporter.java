@@ -21,19 +21,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /// Reports errors on standard error, as JSON or for people, and chooses the exit code.
-final class ErrorReporter {
+record ErrorReporter(Terminal terminal, boolean json) {
     private static final int FAILED = 1;
     private static final int USAGE = 2;
     private static final Pattern NO_ANSWER =
             Pattern.compile("no connection is accepted|Connection refused|does not answer");
-
-    private final Terminal terminal;
-    private final boolean json;
-
-    ErrorReporter(Terminal terminal, boolean json) {
-        this.terminal = terminal;
-        this.json = json;
-    }
 
     int usage(String message) {
         report("USAGE", message, Map.of());

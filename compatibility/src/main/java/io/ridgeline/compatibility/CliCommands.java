@@ -18,18 +18,12 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// Describes the command tree of the CLI, from picocli's model.
-final class CliCommands {
+record CliCommands(CommandSpec root) {
     /// Alternatives that a command checks itself, as its help lists them: `: a, b or c.`
     private static final Pattern LISTED_VALUES =
             Pattern.compile(": ([a-z][\\w-]*(?:, [\\w-]+)* or [\\w-]+)[.;]");
 
     private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
-
-    private final CommandSpec root;
-
-    CliCommands(CommandSpec root) {
-        this.root = root;
-    }
 
     /// {@return the commands of the CLI on the class path}
     static CliCommands load() {

@@ -9,20 +9,11 @@ import java.util.List;
 
 /// Compares the commands of an application, each a load and an append, with a plain PostgreSQL
 /// table. It starts its own servers. With several nodes, PostgreSQL has a synchronous standby.
-final class CommandsTable {
+///
+/// @param folder an empty directory that the user `postgres` can access
+record CommandsTable(Path root, Path folder, int nodes) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int TURN_SECONDS = 4;
-
-    private final Path root;
-    private final Path folder;
-    private final int nodes;
-
-    /// @param folder an empty directory that the user `postgres` can access
-    CommandsTable(Path root, Path folder, int nodes) {
-        this.root = root;
-        this.folder = folder;
-        this.nodes = nodes;
-    }
 
     /// {@return the table in Markdown}
     String measure() throws IOException {

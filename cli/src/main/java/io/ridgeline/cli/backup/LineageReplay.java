@@ -11,14 +11,11 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /// Repeats the splits and merges of a backup in a new cluster, with their original numbers.
-final class LineageReplay {
+record LineageReplay(Operations cluster, Lineage lineage) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /// The time that a split or merge may take once no replica moves.
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-
-    private final Operations cluster;
-    private final Lineage lineage;
 
     /// A split or a merge.
     record SplitOrMerge(List<Integer> parents, List<Integer> children) {
@@ -28,11 +25,6 @@ final class LineageReplay {
                             : LayoutChange.merge(parents.getFirst(), parents.getLast()))
                     .firstChild(children.getFirst());
         }
-    }
-
-    LineageReplay(Operations cluster, Lineage lineage) {
-        this.cluster = cluster;
-        this.lineage = lineage;
     }
 
     /// {@return all of them, in the order of their children, which is the only possible one}

@@ -19,7 +19,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a series of benchmarks, and draws them on one HTML page that needs no other file.
-public final class BenchReport {
+///
+/// @param seconds the length of each measurement
+/// @param progress receives a line for each step
+public record BenchReport(
+        RidgelineClient client,
+        double warmUpSeconds,
+        double seconds,
+        int streams,
+        Consumer<String> progress) {
     private static final List<Integer> CALLERS = List.of(1, 8, 64, 512);
     private static final List<Integer> SIZES_BYTES = List.of(64, 1 << 10, 8 << 10, 64 << 10);
     private static final int TYPICAL_CALLERS = 64;
@@ -30,27 +38,6 @@ public final class BenchReport {
     private static final double OUTAGE_LOAD = 0.1;
 
     private static final double MIXED_LOAD = 0.02;
-
-    private final RidgelineClient client;
-    private final double warmUpSeconds;
-    private final double seconds;
-    private final int streams;
-    private final Consumer<String> progress;
-
-    /// @param seconds the length of each measurement
-    /// @param progress receives a line for each step
-    public BenchReport(
-            RidgelineClient client,
-            double warmUpSeconds,
-            double seconds,
-            int streams,
-            Consumer<String> progress) {
-        this.client = client;
-        this.warmUpSeconds = warmUpSeconds;
-        this.seconds = seconds;
-        this.streams = streams;
-        this.progress = progress;
-    }
 
     /// {@return the results, as the fields of a JSON object}
     ///

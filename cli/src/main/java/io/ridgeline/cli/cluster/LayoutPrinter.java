@@ -12,16 +12,8 @@ import java.time.Duration;
 import java.util.List;
 
 /// Prints layouts, their changes and their progress.
-final class LayoutPrinter {
+record LayoutPrinter(Terminal terminal, boolean json) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-
-    private final Terminal terminal;
-    private final boolean json;
-
-    LayoutPrinter(Terminal terminal, boolean json) {
-        this.terminal = terminal;
-        this.json = json;
-    }
 
     /// Prints the progress to standard error until a layout of at least a version is settled.
     LayoutStatus follow(Operations operations, long version) throws InterruptedException {

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Parses timestamps as logs, databases and exports write them: ISO 8601 with common variations,
 /// and numbers since 1970. Refuses ambiguous ones, and names the option that helps.
-public final class Timestamps {
+///
+/// @param zone the time zone of timestamps without one; null to refuse them
+/// @param unit the unit of numbers; null to detect it by their size
+public record Timestamps(@Nullable ZoneId zone, @Nullable Unit unit) {
     private static final Pattern TEXT =
             Pattern.compile(
                     "([+-]?[0-9]{4,9})-([0-9]{2})-([0-9]{2})"
@@ -60,16 +63,6 @@ public final class Timestamps {
         private boolean isLikely(BigDecimal number) {
             return number.abs().compareTo(from) >= 0 && number.abs().compareTo(to) < 0;
         }
-    }
-
-    private final @Nullable ZoneId zone;
-    private final @Nullable Unit unit;
-
-    /// @param zone the time zone of timestamps without one; null to refuse them
-    /// @param unit the unit of numbers; null to detect it by their size
-    public Timestamps(@Nullable ZoneId zone, @Nullable Unit unit) {
-        this.zone = zone;
-        this.unit = unit;
     }
 
     /// {@return the time}

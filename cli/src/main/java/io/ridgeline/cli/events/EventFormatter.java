@@ -8,15 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /// Formats an event for people: a summary in one line, followed by its content.
-final class EventFormatter {
+record EventFormatter(Style style) {
     private static final String INDENTATION = "  ";
     private static final int SHOWN_BYTES_MAX = 64;
-
-    private final Style style;
-
-    EventFormatter(Style style) {
-        this.style = style;
-    }
 
     String of(RecordedEvent event) {
         StringBuilder text = new StringBuilder();

@@ -23,33 +23,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Finds events by their ids. Asks one node, or several if none holds all partitions.
-public final class EventLookup {
+///
+/// @param session the events that must be visible
+public record EventLookup(
+        EventLoop loop,
+        UnaryCalls unaryCalls,
+        Nodes nodes,
+        ClusterMapRefresher refresher,
+        ClientOptions options,
+        SessionPosition session) {
     /// The pause before asking a node again that could not serve, or searching again if no node is
     /// usable.
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-    private final EventLoop loop;
-    private final UnaryCalls unaryCalls;
-    private final Nodes nodes;
-    private final ClusterMapRefresher refresher;
-    private final ClientOptions options;
-    private final SessionPosition session;
-
-    /// @param session the events that must be visible
-    public EventLookup(
-            EventLoop loop,
-            UnaryCalls unaryCalls,
-            Nodes nodes,
-            ClusterMapRefresher refresher,
-            ClientOptions options,
-            SessionPosition session) {
-        this.loop = loop;
-        this.unaryCalls = unaryCalls;
-        this.nodes = nodes;
-        this.refresher = refresher;
-        this.options = options;
-        this.session = session;
-    }
 
     /// Finds an event by its id.
     ///

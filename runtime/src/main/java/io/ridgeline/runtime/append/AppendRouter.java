@@ -27,18 +27,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Routes appends to the shards of their partitions. Thread-safe.
-final class AppendRouter {
+record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionControl admission) {
     private static final long RETRY_AFTER_MILLIS = 50;
-
-    private final NodeContext context;
-    private final RemoteNodes remoteNodes;
-    private final AdmissionControl admission;
-
-    AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionControl admission) {
-        this.context = context;
-        this.remoteNodes = remoteNodes;
-        this.admission = admission;
-    }
 
     /// {@return why a valid append cannot be submitted; null if it can}
     @Nullable Refusal check(ParsedAppend append, Transaction transaction, CallAccess access) {

@@ -19,20 +19,12 @@ import java.util.function.Function;
 
 /// The calls of operators about coordinators, quorums and upgrades. Thread-safe; no method blocks.
 /// Methods throw [RefusedException], or their futures fail with it.
-public final class OperatorCommands {
-    private final NodeContext context;
-    private final ShardCommands commands;
-    private final Function<NodeId, Optional<ProtocolVersions>> versions;
-
-    /// @param versions the versions that another node speaks; empty if unknown
-    public OperatorCommands(
-            NodeContext context,
-            ShardCommands commands,
-            Function<NodeId, Optional<ProtocolVersions>> versions) {
-        this.context = context;
-        this.commands = commands;
-        this.versions = versions;
-    }
+///
+/// @param versions the versions that another node speaks; empty if unknown
+public record OperatorCommands(
+        NodeContext context,
+        ShardCommands commands,
+        Function<NodeId, Optional<ProtocolVersions>> versions) {
 
     /// Makes another replica the coordinator.
     public CompletableFuture<TransferPartitionResponse> transfer(TransferPartitionRequest request) {

@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the partition of an operator's command, and executes the command in its shard. Blocks no
 /// thread. Methods throw [RefusedException], or their futures fail with it.
-public final class ShardCommands {
+///
+/// @param timeout the time after which a command has failed
+public record ShardCommands(NodeContext context, Duration timeout) {
     /// A coordinator makes one change at a time, and refuses others until it is confirmed. That
     /// takes milliseconds, so commands with a transient refusal are repeated for this time.
     private static final long BUSY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -30,15 +32,6 @@ public final class ShardCommands {
 
     /// The pause after a forced takeover has begun, which usually needs much less.
     private static final long TAKEOVER_MILLIS = 500;
-
-    private final NodeContext context;
-    private final Duration timeout;
-
-    /// @param timeout the time after which a command has failed
-    public ShardCommands(NodeContext context, Duration timeout) {
-        this.context = context;
-        this.timeout = timeout;
-    }
 
     /// {@return the partition of a request that only the node of one replica can execute}
     public Partition ownReplica(int number, String node) {

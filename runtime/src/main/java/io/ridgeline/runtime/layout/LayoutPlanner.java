@@ -17,25 +17,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Checks a requested change, and computes the layout that it leads to. Has no side effects.
-final class LayoutPlanner {
-    private final ClusterLayout layout;
-    private final SplitPlanner splits;
-    private final SortedMap<NodeId, Member> running;
-    private final int replicasWanted;
-
-    /// @param splits plans the splits and merges of the same layout
-    /// @param running the members that are connected and support layouts
-    /// @param replicasWanted the number of replicas once there are enough nodes
-    LayoutPlanner(
-            ClusterLayout layout,
-            SplitPlanner splits,
-            SortedMap<NodeId, Member> running,
-            int replicasWanted) {
-        this.splits = splits;
-        this.layout = layout;
-        this.running = running;
-        this.replicasWanted = replicasWanted;
-    }
+///
+/// @param splits plans the splits and merges of the same layout
+/// @param running the members that are connected and support layouts
+/// @param replicasWanted the number of replicas once there are enough nodes
+record LayoutPlanner(
+        ClusterLayout layout,
+        SplitPlanner splits,
+        SortedMap<NodeId, Member> running,
+        int replicasWanted) {
 
     /// {@return the changed layout, with the old version; an equal one if the change has been made
     /// already}

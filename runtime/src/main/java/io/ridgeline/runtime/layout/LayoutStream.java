@@ -24,24 +24,16 @@ import java.util.concurrent.TimeUnit;
 
 /// The stream `$layout` in the system partition, which orders the changes of the layout. All
 /// methods block.
-final class LayoutStream {
+record LayoutStream(NodeContext context, Partition partition) {
     private static final String NAME = "$layout";
     private static final StreamKey KEY = new StreamKey(NAME, NAME);
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    private final Partition partition;
-    private final NodeContext context;
 
     /// The end of the stream. After a recovery, its version is unrelated to that of the layout.
     ///
     /// @param unchanged holds until the next event is appended
     /// @param layout empty if there is no event, or if the last one was lost
     record Tail(Expectation unchanged, Optional<ClusterLayout> layout) {}
-
-    LayoutStream(NodeContext context, Partition partition) {
-        this.partition = partition;
-        this.context = context;
-    }
 
     /// {@return the end of the stream in the replica on this node}
     ///

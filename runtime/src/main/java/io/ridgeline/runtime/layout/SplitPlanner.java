@@ -23,21 +23,12 @@ import java.util.function.ToIntFunction;
 /// Checks a split or merge, and computes the layout that plans it. Has no side effects. Its methods
 /// return an equal layout if the change has been made already, and throw [RefusedException] if it
 /// is not possible.
-final class SplitPlanner {
+///
+/// @param logVersions the version of each log; 0 if no node has reported it
+record SplitPlanner(
+        ClusterLayout layout, ClusterRecord record, ToIntFunction<PartitionId> logVersions) {
     /// Page tokens have room for nine digits.
     private static final int NUMBER_MAX = 999_999_999;
-
-    private final ClusterLayout layout;
-    private final ClusterRecord record;
-    private final ToIntFunction<PartitionId> logVersions;
-
-    /// @param logVersions the version of each log; 0 if no node has reported it
-    SplitPlanner(
-            ClusterLayout layout, ClusterRecord record, ToIntFunction<PartitionId> logVersions) {
-        this.layout = layout;
-        this.record = record;
-        this.logVersions = logVersions;
-    }
 
     ClusterLayout split(SplitPartition request) {
         PartitionId parent = existing(request.getPartition());

@@ -24,16 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Describes a node, its replicas and the members of its cluster, as they are at the moment.
-final class StatusReport {
+record StatusReport(MonitoredNode node, AccessControl access) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    private final MonitoredNode node;
-    private final AccessControl access;
-
-    StatusReport(MonitoredNode node, AccessControl access) {
-        this.node = node;
-        this.access = access;
-    }
 
     /// {@return the status; fails with [RefusedException] if a bucket does not respond}
     CompletableFuture<GetStatusResponse> collect() {

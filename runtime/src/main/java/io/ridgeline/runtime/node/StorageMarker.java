@@ -10,16 +10,10 @@ import java.nio.file.Path;
 /// A file in the data folder that names the storage of the node.
 ///
 /// With another storage, the node would find no data, and might found a new and empty cluster.
-final class StorageMarker {
-    private final Path folder;
-    private final String storage;
-
-    /// @param folder the data folder
-    /// @param storage the id of the selected storage provider
-    StorageMarker(Path folder, String storage) {
-        this.folder = folder;
-        this.storage = storage;
-    }
+///
+/// @param folder the data folder
+/// @param storage the id of the selected storage provider
+record StorageMarker(Path folder, String storage) {
 
     private Path file() {
         return folder.resolve("storage-type");

@@ -7,13 +7,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The addresses at which clients reach the nodes, for errors and hints that send them elsewhere.
-public final class Addresses {
-    private final Function<NodeId, String> lookup;
-
-    /// @param lookup does the work of [#of]
-    public Addresses(Function<NodeId, String> lookup) {
-        this.lookup = lookup;
-    }
+///
+/// @param lookup does the work of [#of]
+public record Addresses(Function<NodeId, String> lookup) {
 
     /// {@return the address of a node, as host:port; empty if unknown}
     public String of(NodeId node) {

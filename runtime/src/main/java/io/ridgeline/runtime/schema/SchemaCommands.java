@@ -29,23 +29,13 @@ import java.util.stream.Collectors;
 ///
 /// A change is decided on the newest state, and appended with that state's version. If another
 /// change came first, it is decided again.
-public final class SchemaCommands {
+public record SchemaCommands(RegistryCache cache, RegistryStream stream, SchemaFormats formats) {
     /// Every node keeps the whole registry in memory.
     private static final long REGISTRY_BYTES_MAX = 8 << 20;
 
     private static final int NAME_BYTES_MAX = 512;
     private static final int ATTEMPTS_MAX = 20;
     private static final int PROBLEMS_SHOWN_MAX = 3;
-
-    private final RegistryCache cache;
-    private final RegistryStream stream;
-    private final SchemaFormats formats;
-
-    SchemaCommands(RegistryCache cache, RegistryStream stream, SchemaFormats formats) {
-        this.cache = cache;
-        this.stream = stream;
-        this.formats = formats;
-    }
 
     /// Registers a schema, or only checks it.
     public RegisterSchemaResponse register(RegisterSchemaRequest request) {

@@ -22,19 +22,12 @@ import java.util.TreeMap;
 
 /// The folder of a development cluster. It has a subfolder for each node, with the name of the
 /// node.
-final class DevCluster {
+///
+/// @param folder the absolute path
+record DevCluster(DevArguments arguments, Path folder) {
     private static final int NODES = 3;
     private static final int BASE_PORT = 8080;
     private static final int PORT_STEP = 10;
-
-    private final DevArguments arguments;
-    private final Path folder;
-
-    /// @param folder the absolute path
-    DevCluster(DevArguments arguments, Path folder) {
-        this.arguments = arguments;
-        this.folder = folder;
-    }
 
     /// Creates the nodes, or loads those of an existing cluster, and writes the configuration of
     /// each.

@@ -7,17 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /// Prints the output of `ridgeline dev`. Thread-safe.
-final class DevOutput {
+///
+/// @param folder the folder of the cluster, as the user wrote it
+record DevOutput(boolean json, Path folder) {
     private static final String ROW = "  %-6s %-8s %-16s %-16s %-16s %s%n";
-
-    private final boolean json;
-    private final Path folder;
-
-    /// @param folder the folder of the cluster, as the user wrote it
-    DevOutput(boolean json, Path folder) {
-        this.json = json;
-        this.folder = folder;
-    }
 
     /// Reports that the process of a node was started.
     synchronized void started(DevNode node, long pid) {

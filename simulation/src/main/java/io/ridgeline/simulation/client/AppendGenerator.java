@@ -18,16 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Creates random appends.
-final class AppendGenerator {
+record AppendGenerator(SimCluster cluster, SeededRandom random) {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
-
-    private final SimCluster cluster;
-    private final SeededRandom random;
-
-    AppendGenerator(SimCluster cluster, SeededRandom random) {
-        this.cluster = cluster;
-        this.random = random;
-    }
 
     Operation newOperation(PartitionId partition) {
         String key = "p" + partition + "k" + random.between(0, cluster.plan().streams() - 1);

@@ -15,16 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Reads from nodes, and checks the results against the chosen log.
-final class ReadChecker {
+record ReadChecker(SimCluster cluster, SeededRandom random) {
     private static final int PAGE_BYTES = 2_000;
-
-    private final SimCluster cluster;
-    private final SeededRandom random;
-
-    ReadChecker(SimCluster cluster, SeededRandom random) {
-        this.cluster = cluster;
-        this.random = random;
-    }
 
     /// Reads one page of confirmed events, from a random sequence in either direction.
     ///

@@ -11,7 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Looks for a run that finds each mutant: first the scenarios for its rule, then random runs.
-public final class MutantRunner {
+///
+/// @param seedsMax the number of seeds after which a mutant counts as missed
+public record MutantRunner(int seedsMax, Consumer<Verdict> onVerdict) {
     /// The result for a mutant.
     ///
     /// @param by the seed or scenario that found it; empty if none did
@@ -20,15 +22,6 @@ public final class MutantRunner {
     /// @param promise the promise that it broke
     public record Verdict(
             String mutant, boolean killed, String by, int seeds, long steps, String promise) {}
-
-    private final int seedsMax;
-    private final Consumer<Verdict> onVerdict;
-
-    /// @param seedsMax the number of seeds after which a mutant counts as missed
-    public MutantRunner(int seedsMax, Consumer<Verdict> onVerdict) {
-        this.seedsMax = seedsMax;
-        this.onVerdict = onVerdict;
-    }
 
     /// {@return whether all mutants were found}
     ///

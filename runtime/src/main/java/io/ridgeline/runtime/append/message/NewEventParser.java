@@ -25,23 +25,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Parses `NewEvent` messages.
-final class NewEventParser {
+record NewEventParser(ProtoReader in, NameParser names, AppendLimits limits, long nowMicros) {
     private static final int CONTENT_TYPE_BYTES_MAX = 256;
 
     private static final String JSON = "application/json";
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
-
-    private final ProtoReader in;
-    private final NameParser names;
-    private final AppendLimits limits;
-    private final long nowMicros;
-
-    NewEventParser(ProtoReader in, NameParser names, AppendLimits limits, long nowMicros) {
-        this.in = in;
-        this.names = names;
-        this.limits = limits;
-        this.nowMicros = nowMicros;
-    }
 
     /// Parses the nested message that the input is at.
     ///

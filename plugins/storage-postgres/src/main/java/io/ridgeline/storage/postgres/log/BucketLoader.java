@@ -27,7 +27,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Opens a bucket: takes it over from the last process, and reads the ends of its logs.
-public final class BucketLoader {
+///
+/// @param unreplicated the partitions without replicas on other nodes
+/// @param isRepair whether to replace all damaged entries of these partitions
+public record BucketLoader(
+        Database database,
+        PostgresBucket bucket,
+        SyncCounterFile counter,
+        int number,
+        long run,
+        Set<PartitionId> unreplicated,
+        boolean isRepair) {
     private static final int PAGE_ROWS = 1_000;
     private static final String FAILED_OVER =
             "the database has failed over, or was restored from a backup, so it may lack the latest"
@@ -35,33 +45,6 @@ public final class BucketLoader {
 
     private static final String RESTORED =
             "the database lacks changes that this node has committed; it has failed over, or was restored from a backup";
-
-    private final Database database;
-    private final SyncCounterFile counter;
-    private final PostgresBucket bucket;
-    private final int number;
-    private final long run;
-    private final Set<PartitionId> unreplicated;
-    private final boolean isRepair;
-
-    /// @param unreplicated the partitions without replicas on other nodes
-    /// @param isRepair whether to replace all damaged entries of these partitions
-    public BucketLoader(
-            Database database,
-            PostgresBucket bucket,
-            SyncCounterFile counter,
-            int number,
-            long run,
-            Set<PartitionId> unreplicated,
-            boolean isRepair) {
-        this.database = database;
-        this.bucket = bucket;
-        this.counter = counter;
-        this.number = number;
-        this.run = run;
-        this.unreplicated = unreplicated;
-        this.isRepair = isRepair;
-    }
 
     /// The state of a bucket when the last process left it.
     private record Claim(long syncs, String formerLineage, String lineage) {}

@@ -41,7 +41,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each query looks into memory first. An entry that leaves memory afterwards is in the database
 /// already, so none can be missed between the two.
-final class PostgresLogReader implements LogReader {
+///
+/// @param damage receives the entries that turn out to be damaged
+record PostgresLogReader(
+        PartitionId partition,
+        RecentEntries recent,
+        SearchWindow window,
+        PrefetchedSearches prefetched,
+        KnownDamage damage,
+        Database.Session database)
+        implements LogReader {
     /// The size of an entry that the first request assumes.
     private static final int ENTRY_BYTES = 256;
 
@@ -49,29 +58,6 @@ final class PostgresLogReader implements LogReader {
 
     /// The size of the candidates to fetch for a search, of which a page may take only some.
     private static final int CANDIDATE_BYTES_MAX = 1 << 20;
-
-    private final PartitionId partition;
-    private final RecentEntries recent;
-    private final SearchWindow window;
-    private final PrefetchedSearches prefetched;
-    private final KnownDamage damage;
-    private final Database.Session database;
-
-    /// @param damage receives the entries that turn out to be damaged
-    PostgresLogReader(
-            PartitionId partition,
-            RecentEntries recent,
-            SearchWindow window,
-            PrefetchedSearches prefetched,
-            KnownDamage damage,
-            Database.Session database) {
-        this.partition = partition;
-        this.recent = recent;
-        this.window = window;
-        this.prefetched = prefetched;
-        this.damage = damage;
-        this.database = database;
-    }
 
     /// The result of a query, up to a size.
     private final class Page {
