@@ -35,6 +35,11 @@ public record Failure(
     /// The beginning of gRPC's text about an answer that is not from a gRPC server.
     private static final String HTTP_ANSWER = "HTTP status code";
 
+    /// The text with which a stopping node can end an open call. Vert.x removes the event loop from
+    /// its list before it closes the gRPC server, and its executor still reads that list.
+    private static final String STOPPED_EXECUTOR =
+            "java.lang.IndexOutOfBoundsException - Index 0 out of bounds for length 0";
+
     /// Copies the details.
     public Failure {
         details = Map.copyOf(details);
@@ -62,6 +67,9 @@ public record Failure(
             // The status tells the kind of an error whose code only later releases know.
             ErrorCode code = named == ErrorCode.UNRECOGNIZED ? statusCode(status) : named;
             return of(code, sent, message, info.getMetadataMap());
+        }
+        if (status.getCode() == Status.Code.UNKNOWN && message.equals(STOPPED_EXECUTOR)) {
+            return of(ErrorCode.UNAVAILABLE, sent, "the node has stopped", Map.of());
         }
         @Nullable Throwable cause = status.getCause();
         if (cause != null && cause.getMessage() != null) {

@@ -1,15 +1,18 @@
 package io.ridgeline.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.Any;
 import com.google.rpc.ErrorInfo;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import java.nio.channels.ClosedChannelException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,6 +27,22 @@ class FailureTest {
                         .withCause(new ClosedChannelException());
 
         Failure failure = Failure.of(status, null, true);
+
+        assertThat(failure.code()).isEqualTo(ErrorCode.UNAVAILABLE);
+        assertThat(failure.isTransient()).isTrue();
+        assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+    }
+
+    /// Two appends failed for good with this status while a node was stopped for an upgrade.
+    @Test
+    void aCallThatOutlivesTheExecutorOfAStoppingNodeIsATransientFailure() {
+        // What Vert.x throws, in the words of Quarkus.
+        Throwable thrown = catchThrowable(() -> new ArrayList<>().get(0));
+        Status status =
+                Status.UNKNOWN.withDescription(
+                        thrown.getClass().getName() + " - " + thrown.getMessage());
+
+        Failure failure = Failure.of(status, new Metadata(), true);
 
         assertThat(failure.code()).isEqualTo(ErrorCode.UNAVAILABLE);
         assertThat(failure.isTransient()).isTrue();
