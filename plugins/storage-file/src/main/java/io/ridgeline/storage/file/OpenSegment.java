@@ -2,6 +2,7 @@ package io.ridgeline.storage.file;
 
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.DiskFile;
+import io.ridgeline.storage.file.disk.Zeros;
 import io.ridgeline.storage.file.manifest.BucketFolder;
 import io.ridgeline.storage.file.manifest.Manifest;
 import java.io.IOException;
@@ -113,13 +114,7 @@ final class OpenSegment implements AutoCloseable {
             // Writing may repair a bad sector.
             return false;
         }
-        piece.flip();
-        while (piece.hasRemaining()) {
-            if (piece.get() != 0) {
-                return false;
-            }
-        }
-        return true;
+        return Zeros.isZero(piece, 0, piece.position());
     }
 
     void write(ByteBuffer from, int offset) throws IOException {

@@ -1,6 +1,7 @@
 package io.ridgeline.storage.file.segment;
 
 import io.ridgeline.storage.file.disk.DiskFile;
+import io.ridgeline.storage.file.disk.Zeros;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -133,10 +134,8 @@ final class SegmentReader {
             if (limit <= at) {
                 return true;
             }
-            for (int i = at; i < limit; i++) {
-                if (bytes.get(i) != 0) {
-                    return false;
-                }
+            if (!Zeros.isZero(bytes, at, limit)) {
+                return false;
             }
             offset += limit - at;
         }
