@@ -369,7 +369,10 @@ public final class LocalCluster implements AutoCloseable {
                 .launcher
                 .environment("LD_PRELOAD", FAKE_TIME.toString())
                 .environment("FAKETIME", "%+ds".formatted(seconds))
-                .environment("FAKETIME_DONT_FAKE_MONOTONIC", "1");
+                .environment("FAKETIME_DONT_FAKE_MONOTONIC", "1")
+                // Turns off a workaround of libfaketime that makes every timed wait of the JVM
+                // return at once, so that idle threads would use all processors.
+                .environment("FAKETIME_FORCE_MONOTONIC_FIX", "0");
     }
 
     /// Deletes the data of a stopped node, but not its identity.
