@@ -41,6 +41,8 @@ public final class Command {
         this.line.addAll(line);
         // The environment of the test run must not affect the nodes.
         environment.put("JAVA_HOME", System.getProperty("java.home"));
+        // Also reaches the nodes and commands that a shell starts, such as those of the tour.
+        environment.put("RIDGELINE_JAVA_OPTS", System.getProperty("test.jit", ""));
     }
 
     /// {@return a command to run in the given directory}
@@ -68,7 +70,7 @@ public final class Command {
     private static Command script(Path script, Path folder, List<String> arguments) {
         Command command = new Command(folder, List.of(script.toString()));
         command.line.addAll(arguments);
-        return command.with("RIDGELINE_JAVA_OPTS", System.getProperty("test.jit", ""));
+        return command;
     }
 
     /// Sets an environment variable.
