@@ -317,7 +317,7 @@
         <it.kill.rounds>6</it.kill.rounds>
         <it.subscription.readers>40</it.subscription.readers>
       </properties>
-      <!-- For the build order only: the tests of faults run last, when no other module starts nodes. -->
+      <!-- For the build order only: the tests of faults run after those of the adapters, which start clusters, too. -->
       <dependencies>
         <dependency>
           <groupId>io.ridgeline</groupId>
@@ -374,19 +374,6 @@
         <dependency>
           <groupId>io.ridgeline</groupId>
           <artifactId>ridgeline-quarkus-example</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.ridgeline</groupId>
-          <artifactId>ridgeline-compatibility</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>
