@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 ///   varint length and metadata, varint length and data,
 ///   remaining bytes: extensions of later versions, which are kept unchanged.
 ///   A purged event has no tags, metadata and data, and as its extension the byte 1 and a digest
+/// u64    from log version 6 on: the commit time, which the coordinator assigns; see Ordinals
 /// ```
 public final class Transaction {
     private static final int FIRST_SEQUENCE = 0;
@@ -59,6 +60,7 @@ public final class Transaction {
     private final List<String> contentTypes;
     private final int eventCount;
     private final int eventsOffset;
+    private final boolean isTimed;
 
     private Transaction(byte[] bytes, int offset, int length, boolean headroom) {
         this.headroom = headroom;
@@ -94,7 +96,7 @@ public final class Transaction {
         contentTypes = names(in);
         eventCount = in.count(1);
         eventsOffset = in.position();
-        checkEvents();
+        isTimed = checkEvents();
     }
 
     /// Creates a transaction that was just encoded, so it needs no validation.
@@ -110,6 +112,27 @@ public final class Transaction {
         contentTypes = encoder.contentTypes.list();
         eventCount = encoder.events.size();
         eventsOffset = encoder.eventsOffset;
+        isTimed = false;
+    }
+
+    /// Creates a transaction with the events of another one, and with a commit time after them.
+    private Transaction(Transaction untimed, byte[] bytes) {
+        this.bytes = bytes;
+        headroom = true;
+        offset = HEADROOM_BYTES;
+        length = untimed.length + COMMIT_TIME_BYTES;
+        int shift = offset - untimed.offset;
+        versionOffsets =
+                shift == 0
+                        ? untimed.versionOffsets
+                        : Arrays.stream(untimed.versionOffsets).map(at -> at + shift).toArray();
+        eventsOffset = untimed.eventsOffset + shift;
+        streams = untimed.streams;
+        streamEventCounts = untimed.streamEventCounts;
+        types = untimed.types;
+        contentTypes = untimed.contentTypes;
+        eventCount = untimed.eventCount;
+        isTimed = true;
     }
 
     /// Most transactions have a single name of each kind.
@@ -125,7 +148,8 @@ public final class Transaction {
         return List.of(names);
     }
 
-    private void checkEvents() {
+    /// {@return whether a commit time follows the events}
+    private boolean checkEvents() {
         if (eventCount < 1) {
             throw new MalformedDataException("transaction without events");
         }
@@ -141,10 +165,13 @@ public final class Transaction {
                             + " instead of "
                             + Arrays.toString(streamEventCounts));
         }
-        if (events.end() != offset + length) {
-            throw new MalformedDataException(
-                    (offset + length - events.end()) + " bytes after the last event");
+        int rest = offset + length - events.end();
+        if (rest != 0
+                && (rest != COMMIT_TIME_BYTES
+                        || !Ordinals.isTimed(ByteReader.getU64(bytes, events.end())))) {
+            throw new MalformedDataException(rest + " bytes after the last event");
         }
+        return rest != 0;
     }
 
     /// Creates a transaction from its encoded form. If the buffer has an accessible array, the
@@ -190,6 +217,41 @@ public final class Transaction {
         for (int i = 0; i < versionOffsets.length; i++) {
             ByteWriter.putU64(bytes, versionOffsets[i], firstVersions[i]);
         }
+    }
+
+    /// The number of bytes by which [#committedAt] lengthens a transaction.
+    public static final int COMMIT_TIME_BYTES = Long.BYTES;
+
+    /// {@return this transaction with a commit time} The two may share their bytes, so use only the
+    /// result from now on. The coordinator calls this once, before it creates an entry.
+    ///
+    /// @throws IllegalStateException if it has one already
+    /// @throws IllegalArgumentException if the time is below [Ordinals#TIME_MIN]
+    public Transaction committedAt(long commitTime) {
+        if (isTimed) {
+            throw new IllegalStateException("the transaction has a commit time already");
+        } else if (!Ordinals.isTimed(commitTime)) {
+            throw new IllegalArgumentException("commit time " + commitTime);
+        }
+        int end = HEADROOM_BYTES + length;
+        byte[] room = bytes;
+        if (!headroom || bytes.length < end + COMMIT_TIME_BYTES) {
+            room = new byte[end + COMMIT_TIME_BYTES];
+            System.arraycopy(bytes, offset, room, HEADROOM_BYTES, length);
+        }
+        ByteWriter.putU64(room, end, commitTime);
+        return new Transaction(this, room);
+    }
+
+    /// {@return the ordinal of the first event, see [Ordinals]; 0 if the transaction has no commit
+    /// time}
+    public long commitTime() {
+        return isTimed ? ByteReader.getU64(bytes, endOffset()) : 0;
+    }
+
+    /// {@return the ordinal of the last event; 0 if the transaction has no commit time}
+    public long lastTime() {
+        return isTimed ? Ordinals.ofEvent(commitTime(), eventCount - 1) : 0;
     }
 
     /// {@return the encoded form, which must not be changed}
@@ -309,6 +371,9 @@ public final class Transaction {
         while (events.next()) {
             events.write(out, isSelected.test(events));
         }
+        if (isTimed) {
+            out.u64(commitTime());
+        }
         return out.finish();
     }
 
@@ -324,8 +389,9 @@ public final class Transaction {
         return eventsOffset;
     }
 
+    /// {@return the offset after the last event}
     int endOffset() {
-        return offset + length;
+        return offset + length - (isTimed ? COMMIT_TIME_BYTES : 0);
     }
 
     long createdBase() {

@@ -62,7 +62,7 @@ final class TransactionEncoder {
         size += events.getFirst().type().length() + events.getFirst().contentType().length();
         streamEventCounts = Arrays.copyOf(counts, streams.size());
         versionOffsets = new int[streams.size()];
-        out = new ByteWriter(size);
+        out = new ByteWriter(size + Transaction.COMMIT_TIME_BYTES);
     }
 
     /// @throws IllegalArgumentException if tags are not sorted or not unique

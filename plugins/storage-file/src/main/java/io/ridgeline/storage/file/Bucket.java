@@ -65,7 +65,7 @@ final class Bucket implements LogBucket {
     private boolean hasDroppedLog;
 
     private int nextLogId = 1;
-    private boolean hasTrimmedFormat;
+    private int formatVersion = FileStorage.FORMAT_VERSION;
     private @Nullable String failure;
     private volatile boolean closed;
 
@@ -175,20 +175,27 @@ final class Bucket implements LogBucket {
     ///
     /// @return the location of the record
     long putClientEntry(Log log, Entry entry) {
-        if (!hasTrimmedFormat
-                && (entry.kind() == EntryKind.TRIM
-                        || entry.kind() == EntryKind.LOCKS
-                        || entry.isPurged())) {
+        int needed = formatVersionOf(entry);
+        if (needed > formatVersion) {
             try {
-                FileStorage.raiseFormat(folder.disk(), FileStorage.TRIMMED_FORMAT_VERSION);
+                FileStorage.raiseFormat(folder.disk(), needed);
             } catch (Disk.FullException e) {
                 throw FileStorage.failed("cannot raise the format version", e);
             } catch (IOException e) {
                 throw fail(e);
             }
-            hasTrimmedFormat = true;
+            formatVersion = needed;
         }
         return put(log, entry.encoded(), false, true);
+    }
+
+    private static int formatVersionOf(Entry entry) {
+        if (entry.hasEvents() && entry.transaction().commitTime() != 0) {
+            return FileStorage.TIMED_FORMAT_VERSION;
+        }
+        return entry.kind() == EntryKind.TRIM || entry.kind() == EntryKind.LOCKS || entry.isPurged()
+                ? FileStorage.TRIMMED_FORMAT_VERSION
+                : FileStorage.FORMAT_VERSION;
     }
 
     /// Adds a record to the log. It may use the disk reserve.

@@ -45,6 +45,9 @@ public final class FileStorage implements EventStorage {
     /// finished.
     static final int TRIMMED_FORMAT_VERSION = 4;
 
+    /// The version from the first transaction with a commit time on, likewise.
+    static final int TIMED_FORMAT_VERSION = 5;
+
     private static final int VALUE_BYTES_MAX = 1 << 20;
     private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,64}");
 
@@ -158,11 +161,11 @@ public final class FileStorage implements EventStorage {
             }
             return;
         }
-        if (format.getInt(0) < FORMAT_VERSION || format.getInt(0) > TRIMMED_FORMAT_VERSION) {
+        if (format.getInt(0) < FORMAT_VERSION || format.getInt(0) > TIMED_FORMAT_VERSION) {
             throw new StorageException(
                     Kind.UNKNOWN_VERSION,
                     "the data has format version %d, but this version of Ridgeline reads only %d to %d"
-                            .formatted(format.getInt(0), FORMAT_VERSION, TRIMMED_FORMAT_VERSION));
+                            .formatted(format.getInt(0), FORMAT_VERSION, TIMED_FORMAT_VERSION));
         }
     }
 

@@ -54,4 +54,9 @@ public final class Placeholders {
         transaction.assign(firstSequence, new long[1]);
         return Entry.of(partition, position, transaction);
     }
+
+    /// {@return whether a transaction replaces a lost one} It has no commit time, wherever it is.
+    public static boolean isPlaceholder(Transaction transaction) {
+        return transaction.types().getFirst().equals(Condition.GIVEN_UP_TYPE);
+    }
 }
