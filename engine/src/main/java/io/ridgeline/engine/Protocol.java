@@ -29,9 +29,12 @@ public final class Protocol {
     /// The first version in which partitions can be split and merged.
     public static final int SPLITS = 5;
 
+    /// The first version with commit times in the log, and with closed times.
+    public static final int COMMIT_TIMES = 6;
+
     /// The supported versions. A release that raises the highest one keeps the one before, so that
     /// nodes can be upgraded one after the other.
-    public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 5);
+    public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 6);
 
     private Protocol() {}
 }

@@ -11,6 +11,7 @@
 /// - `transaction`: two-phase commits over several partition keys
 /// - `coordinator`: ordering, replication, and the answers to clients
 /// - `log`: the entries and promises of a replica, and the members that count
+/// - `order`: the merge of several partitions by commit time, for readers
 /// - `query`: the events that match a query, and those that are hidden
 /// - `context`: interfaces through which these parts reach the shard and the runtime
 /// - `message`: the messages between nodes, and their encoding

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.context.HybridClock;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Appended;
 import io.ridgeline.engine.request.Certainty;
@@ -397,7 +398,9 @@ class ClusterTest {
                                 Protocol.VERSIONS),
                         new MemoryBucket(1),
                         new RecordingPorts(),
-                        new Random(1));
+                        new Random(1),
+                        new HybridClock(0, () -> 0, () -> 0),
+                        0);
         outsider.start(SECOND);
         List<AppendResult> answers = new ArrayList<>();
         outsider.onExecute(

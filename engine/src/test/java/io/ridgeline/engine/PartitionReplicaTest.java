@@ -97,7 +97,7 @@ class PartitionReplicaTest {
                     new PollRequest(header, 1),
                     new PollAnswer(header, 1, true, true, true, last, last),
                     new TakeoverRequest(header, false, List.of()),
-                    new TakeoverPromise(header, last, last),
+                    new TakeoverPromise(header, last, last, 0),
                     new TakeoverRefusal(header, EPOCH, false),
                     new PollHandover(header),
                     new TransferConsent(header, true),
@@ -337,7 +337,8 @@ class PartitionReplicaTest {
                                     C,
                                     new TakeoverRequest(header(C, promised + 2), false, List.of())))
                     .contains(
-                            new TakeoverPromise(replica.ownHeader(promised + 2), last, watermark));
+                            new TakeoverPromise(
+                                    replica.ownHeader(promised + 2), last, watermark, 0));
             assertThat(replica.role()).isEqualTo(Role.FOLLOWING);
             assertThat(replica.bucket.log(P).state().hardState().promisedTo()).isEqualTo(C);
         }
@@ -388,7 +389,7 @@ class PartitionReplicaTest {
             assertThat(replica.sentMessages())
                     .containsExactly(
                             new TakeoverPromise(
-                                    replica.ownHeader(EPOCH + 1), at(5, EPOCH), at(3, EPOCH)));
+                                    replica.ownHeader(EPOCH + 1), at(5, EPOCH), at(3, EPOCH), 0));
         }
     }
 

@@ -4,6 +4,7 @@ import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.message.FrameReader;
 import io.ridgeline.engine.message.Message;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -35,6 +36,12 @@ public final class RecordingPorts implements Ports {
     public void published(PartitionId partition, PartitionView state) {
         published.put(partition, state);
     }
+
+    @Override
+    public void closed(ClosedTime closed) {}
+
+    @Override
+    public void saveCeiling(long time) {}
 
     @Override
     public void record(EngineEvent event) {

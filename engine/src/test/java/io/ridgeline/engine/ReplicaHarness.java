@@ -1,5 +1,6 @@
 package io.ridgeline.engine;
 
+import io.ridgeline.engine.context.HybridClock;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.EpochStart;
 import io.ridgeline.engine.log.Member;
@@ -82,7 +83,9 @@ final class ReplicaHarness {
                                 Protocol.VERSIONS),
                         bucket,
                         ports,
-                        new Random(1));
+                        new Random(1),
+                        new HybridClock(0, () -> 0, () -> 0),
+                        0);
         shard.start(now);
         turn();
         ports.takeSent();
@@ -218,7 +221,7 @@ final class ReplicaHarness {
     /// Makes the replica the coordinator of epoch 6, with a confirmed epoch start at 5@6.
     void becomeCoordinator() {
         becomeCandidate();
-        receive(C, new TakeoverPromise(header(C, EPOCH + 1), at(3, EPOCH), at(3, EPOCH)));
+        receive(C, new TakeoverPromise(header(C, EPOCH + 1), at(3, EPOCH), at(3, EPOCH), 0));
         turn();
         receive(C, new ReplicateWriteAck(header(C, EPOCH + 1), 5, 5));
         turn();

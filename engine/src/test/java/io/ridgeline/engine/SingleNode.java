@@ -1,5 +1,6 @@
 package io.ridgeline.engine;
 
+import io.ridgeline.engine.context.HybridClock;
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ExecuteTransaction;
@@ -50,7 +51,14 @@ final class SingleNode {
                         limits,
                         Timings.DEFAULT,
                         Protocol.VERSIONS);
-        shard = new Shard(settings, bucket, ports, new Random(1));
+        shard =
+                new Shard(
+                        settings,
+                        bucket,
+                        ports,
+                        new Random(1),
+                        new HybridClock(0, () -> 0, () -> 0),
+                        0);
         shard.start(now);
     }
 

@@ -101,7 +101,8 @@ class SingleReplicaTest {
 
             assertThat(node.answers)
                     .containsExactly(
-                            new Appended(P, 0, 0, 0, List.of(new StreamVersions(S, 0, 0)), false));
+                            new Appended(
+                                    P, 0, 0, 0, List.of(new StreamVersions(S, 0, 0)), false, 0));
         }
 
         @Test
@@ -114,8 +115,10 @@ class SingleReplicaTest {
             assertThat(node.bucket.syncs()).isEqualTo(3);
             assertThat(node.answers)
                     .containsExactly(
-                            new Appended(P, 0, 0, 0, List.of(new StreamVersions(S, 0, 0)), false),
-                            new Appended(P, 0, 1, 1, List.of(new StreamVersions(S, 1, 1)), false),
+                            new Appended(
+                                    P, 0, 0, 0, List.of(new StreamVersions(S, 0, 0)), false, 0),
+                            new Appended(
+                                    P, 0, 1, 1, List.of(new StreamVersions(S, 1, 1)), false, 0),
                             new Appended(
                                     P,
                                     0,
@@ -124,7 +127,8 @@ class SingleReplicaTest {
                                     List.of(
                                             new StreamVersions(S, 2, 3),
                                             new StreamVersions(new StreamKey("key", "t"), 0, 0)),
-                                    false));
+                                    false,
+                                    0));
         }
 
         @Test
@@ -257,7 +261,8 @@ class SingleReplicaTest {
 
             assertThat(node.appended(one(1, "s"), expect("s", new Expectation.NoStream())))
                     .isEqualTo(
-                            new Appended(P, 0, 0, 0, List.of(new StreamVersions(S, 0, 0)), true));
+                            new Appended(
+                                    P, 0, 0, 0, List.of(new StreamVersions(S, 0, 0)), true, 0));
         }
 
         @Test
@@ -295,7 +300,8 @@ class SingleReplicaTest {
                                     List.of(
                                             new StreamVersions(new StreamKey("key", "t"), 0, 0),
                                             new StreamVersions(S, 1, 1)),
-                                    true));
+                                    true,
+                                    0));
         }
     }
 

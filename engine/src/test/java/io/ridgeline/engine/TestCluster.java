@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.context.HybridClock;
 import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ExecuteTransaction;
@@ -15,6 +16,7 @@ import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.spi.Incarnation;
@@ -115,7 +117,9 @@ final class TestCluster {
                                     Protocol.VERSIONS),
                             bucket,
                             this,
-                            new Random(random.nextLong()));
+                            new Random(random.nextLong()),
+                            new HybridClock(0, () -> 0, () -> 0),
+                            0);
             published.clear();
             shard.start(now);
             turn();
@@ -169,6 +173,12 @@ final class TestCluster {
         public void published(PartitionId partition, PartitionView state) {
             published.put(partition, state);
         }
+
+        @Override
+        public void closed(ClosedTime closed) {}
+
+        @Override
+        public void saveCeiling(long time) {}
 
         @Override
         public void record(EngineEvent event) {

@@ -81,6 +81,7 @@ class ArchitectureTest {
                     "transaction",
                     "coordinator",
                     "log",
+                    "order",
                     "query",
                     "context",
                     "message",

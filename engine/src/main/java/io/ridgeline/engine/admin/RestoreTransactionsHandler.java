@@ -64,7 +64,9 @@ record RestoreTransactionsHandler(ReplicaLog log, ReplicaContext context, Restor
         } else if (transaction.lastSequence() > origin.lastSequence()) {
             return new Refused(
                     Kind.INVALID, "the restore ends at sequence " + origin.lastSequence());
-        } else if (transaction.lengthBytes() > context.limits().transactionBytesMax()) {
+        } else if (transaction.lengthBytes()
+                > context.limits().transactionBytesMax()
+                        + (transaction.commitTime() == 0 ? 0 : Transaction.COMMIT_TIME_BYTES)) {
             return new Refused(
                     Kind.INVALID,
                     "its transaction has %d bytes; raise ridgeline.limits.transaction-bytes, and repeat the restore"
@@ -74,6 +76,10 @@ record RestoreTransactionsHandler(ReplicaLog log, ReplicaContext context, Restor
             return new Refused(
                     Kind.OLD_LOG_VERSION,
                     "the log version does not allow trims; finish the upgrade, and repeat the restore");
+        } else if (transaction.commitTime() != 0 && !log.times().areAssigned()) {
+            return new Refused(
+                    Kind.OLD_LOG_VERSION,
+                    "the log version does not allow commit times; finish the upgrade, and repeat the restore");
         } else if (context.clientBytesFree() < transaction.lengthBytes() + Entry.HEADER_BYTES) {
             return new Refused(
                     Kind.DISK_FULL, "the disk is full; free some space, and repeat the restore");

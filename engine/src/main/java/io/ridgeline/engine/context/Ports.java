@@ -1,5 +1,6 @@
 package io.ridgeline.engine.context;
 
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -18,6 +19,14 @@ public interface Ports {
 
     /// The state of a partition has changed. Called at most once per partition and turn.
     void published(PartitionId partition, PartitionView state);
+
+    /// A time is closed, which `Shard.onCloseWanted` has asked for. The partition need not have a
+    /// replica here, and closed times may arrive out of order.
+    void closed(ClosedTime closed);
+
+    /// Makes the node's ceiling at least this time, on another thread. Once that is durable, the
+    /// owner calls `Shard.onCeilingSaved`. After a failure, the shard asks again.
+    void saveCeiling(long time);
 
     /// Reports an event to logs, metrics and tests.
     void record(EngineEvent event);

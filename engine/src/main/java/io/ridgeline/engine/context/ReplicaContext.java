@@ -6,6 +6,7 @@ import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.engine.settings.Timings;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.transport.Lane;
@@ -41,6 +42,18 @@ public interface ReplicaContext {
 
     /// {@return the time of the current input, in nanoseconds}
     long now();
+
+    /// {@return the source of commit times}
+    NodeClock clock();
+
+    /// {@return the time up to which this node may grant horizons} It is durable (O8).
+    long ceiling();
+
+    /// Has the ceiling raised to a time. The replica's role is told once that is durable.
+    void raiseCeiling(long time);
+
+    /// Gathers a closed time for a node that has asked for it, which may be this one.
+    void sendClosed(NodeId to, ClosedTime closed);
 
     /// {@return the source of jitter and nonces}
     RandomGenerator random();

@@ -6,7 +6,6 @@ import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.EntryKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -76,11 +75,11 @@ public final class ConfigurationChanges {
         if (log.memberships().isRepeated() || !isAllowed()) {
             return false;
         }
-        ByteBuffer payload = log.memberships().latest().encode();
-        if (!hasSpace(payload)) {
+        Configuration latest = log.memberships().latest();
+        if (!hasSpace(latest.encode())) {
             return false;
         }
-        sequencer.append(EntryKind.CONFIGURATION, payload);
+        sequencer.append(latest);
         return true;
     }
 
@@ -89,7 +88,7 @@ public final class ConfigurationChanges {
     /// @param reply gets the result once the entry is confirmed
     public void append(
             Configuration next, @Nullable Consumer<CommandResult> reply, EngineEvent event) {
-        long index = sequencer.append(EntryKind.CONFIGURATION, next.encode());
+        long index = sequencer.append(next);
         pending.add(new Pending(index, reply, event));
     }
 

@@ -2,6 +2,7 @@ package io.ridgeline.engine.coordinator;
 
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.ReplicaContext;
+import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.IdCheck;
 import io.ridgeline.engine.log.Memberships;
 import io.ridgeline.engine.log.ReplicaLog;
@@ -192,7 +193,8 @@ public final class Sequencer {
             return true;
         } else if (queue.size() >= limits.pendingEntriesMax()) {
             request.refuseOverloaded("unconfirmed appends", context.timings());
-        } else if (context.clientBytesFree() < transaction.lengthBytes() + Entry.HEADER_BYTES) {
+        } else if (context.clientBytesFree()
+                < transaction.lengthBytes() + Entry.HEADER_BYTES + Transaction.COMMIT_TIME_BYTES) {
             request.answer(new AppendResult.StorageFull(context.partition()));
         } else {
             return false;
@@ -200,7 +202,7 @@ public final class Sequencer {
         return true;
     }
 
-    /// Assigns sequence, versions and index at once (R-WP-1), and appends.
+    /// Assigns sequence, versions, commit time and index at once (R-WP-1), and appends.
     public void order(ExecuteTransaction request, Transaction transaction) {
         List<StreamKey> streams = transaction.streams();
         if (versions.length < streams.size()) {
@@ -214,7 +216,8 @@ public final class Sequencer {
             Trim.assign(transaction, firstVersionAfter(Trim.of(transaction)));
         }
         LogPosition position = new LogPosition(log.lastIndex() + 1, epoch);
-        Entry entry = Entry.of(context.partition(), position, transaction);
+        request.setTransaction(log.times().assign(transaction));
+        Entry entry = Entry.of(context.partition(), position, request.transaction());
         try {
             log.append(entry);
         } catch (StorageException e) {
@@ -242,6 +245,13 @@ public final class Sequencer {
             }
         }
         return true;
+    }
+
+    /// Appends a configuration.
+    ///
+    /// @return its index
+    public long append(Configuration configuration) {
+        return append(EntryKind.CONFIGURATION, configuration.encode(context.clock()));
     }
 
     /// Appends an entry without events.

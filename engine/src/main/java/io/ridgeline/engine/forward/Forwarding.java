@@ -3,6 +3,7 @@ package io.ridgeline.engine.forward;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.context.ByteBudget;
 import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.context.NodeClock;
 import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.ExecuteAnswer;
@@ -39,6 +40,7 @@ public final class Forwarding {
     private final Ports ports;
     private final PeerSet peers;
     private final LongSupplier clock;
+    private final NodeClock nodeClock;
     private final RequestExecutor executor;
     private final RemoteCoordinators remoteCoordinators = new RemoteCoordinators();
 
@@ -87,7 +89,9 @@ public final class Forwarding {
             Function<PartitionId, @Nullable List<NodeId>> replicas,
             long firstId,
             LongSupplier clock,
+            NodeClock nodeClock,
             RequestExecutor executor) {
+        this.nodeClock = nodeClock;
         this.settings = settings;
         this.ports = ports;
         this.peers = peers;
@@ -130,7 +134,8 @@ public final class Forwarding {
                         request.conditions(),
                         request.transaction(),
                         receiver.startedAt(),
-                        request.step()));
+                        request.step(),
+                        nodeClock.latest()));
     }
 
     /// An older node would drop the frame with a query, or store a trim as an ordinary event.
@@ -234,6 +239,10 @@ public final class Forwarding {
             }
             return;
         }
+        if (answer.result() instanceof AppendResult.Appended appended) {
+            // The next append of any caller of this node follows this one (O2).
+            nodeClock.raise(appended.lastTime());
+        }
         request.answer(answer.result());
     }
 
@@ -326,6 +335,7 @@ public final class Forwarding {
                     new AppendResult.Indeterminate(forward.partition(), Cause.CONNECTION_LOST));
             return;
         }
+        nodeClock.raise(forward.after());
         int bytes = forward.transaction().lengthBytes();
         ExecuteTransaction request =
                 new ExecuteTransaction(

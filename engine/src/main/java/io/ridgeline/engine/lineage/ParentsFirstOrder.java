@@ -52,6 +52,17 @@ public final class ParentsFirstOrder {
         return ready;
     }
 
+    /// {@return the partitions that wait for no ancestor, but have not begun or are not in the
+    /// lineage yet}
+    public List<PartitionId> overdue(Lineage lineage) {
+        return waiting.isEmpty()
+                ? List.of()
+                : waiting.stream()
+                        .filter(each ->
+                                lineage.ancestorsOf(each).stream().noneMatch(unfinished::contains))
+                        .toList();
+    }
+
     /// The reader has got all events of a partition that has ended.
     public void onFinished(PartitionId partition, PartitionEnd end) {
         unfinished.remove(partition);

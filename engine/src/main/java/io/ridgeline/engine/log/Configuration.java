@@ -1,6 +1,7 @@
 package io.ridgeline.engine.log;
 
 import io.ridgeline.engine.Protocol;
+import io.ridgeline.engine.context.NodeClock;
 import io.ridgeline.engine.state.Fork;
 import io.ridgeline.engine.state.Origin;
 import io.ridgeline.engine.state.SkippedEvent;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// ancestors, each 16 bytes of cluster id, a varint history and a zigzag sequence; a flag.
 ///
 /// From log version 5 on, a flag and, if it is set, an [EndEntry] follow the number of parents.
+/// From log version 6 on, the payload ends with a u64 time, which is not part of this record.
 ///
 /// The log version is there twice, because the first release refuses other numbers than 1 in the
 /// first place only. If it read a newer configuration, its next one would lack what it does not
@@ -256,7 +258,27 @@ public record Configuration(
             }
             out.u8(origin.finished() ? 1 : 0);
         }
+        if (logVersion >= Protocol.COMMIT_TIMES) {
+            out.u64(0);
+        }
         return out.finish();
+    }
+
+    /// {@return the payload with the time at which it is appended} Its successors in the log, and
+    /// those of the children, get later times (O11).
+    public ByteBuffer encode(NodeClock clock) {
+        ByteBuffer payload = encode();
+        return logVersion < Protocol.COMMIT_TIMES
+                ? payload
+                : payload.putLong(payload.limit() - Long.BYTES, clock.assign(1));
+    }
+
+    /// {@return the time in a payload; 0 if it has none}
+    public static long timeOf(ByteBuffer payload) {
+        int version = payload.get(payload.position());
+        return version < Protocol.COMMIT_TIMES || version > Protocol.VERSIONS.max()
+                ? 0
+                : payload.getLong(payload.limit() - Long.BYTES);
     }
 
     /// {@return the configuration in a payload}
@@ -322,7 +344,7 @@ public record Configuration(
     }
 
     private static @Nullable Origin origin(ByteReader in) {
-        if (in.remaining() == 0) {
+        if (in.remaining() <= Long.BYTES) {
             return null;
         }
         UUID restoreId = in.uuid();

@@ -6,6 +6,7 @@ import io.ridgeline.engine.request.AppendResult.EventIdConflict.Reason;
 import io.ridgeline.engine.request.StreamVersions;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
@@ -110,6 +111,7 @@ public final class IdCheck {
         Entry entry = first;
         long firstSequence = -1;
         long sequence = -1;
+        long lastTime = 0;
         while (mine.next()) {
             @Nullable EventLocation found = find(key, mine.id());
             if (found == null) {
@@ -133,6 +135,8 @@ public final class IdCheck {
                 return conflict(mine.id(), Reason.OTHER_CONTENT);
             }
             sequence = expected;
+            long commitTime = entry.transaction().commitTime();
+            lastTime = commitTime == 0 ? 0 : Ordinals.ofEvent(commitTime, found.place());
             firstSequence = firstSequence < 0 ? sequence : firstSequence;
             long version = theirs.version();
             streams.merge(
@@ -147,7 +151,8 @@ public final class IdCheck {
                         firstSequence,
                         sequence,
                         List.copyOf(streams.values()),
-                        true),
+                        true,
+                        lastTime),
                 logs.confirmedWith(entry));
     }
 

@@ -31,7 +31,7 @@ public final class Memberships {
     private long proven;
     private boolean repeated = true;
 
-    private record Placed(long index, Configuration configuration) {}
+    private record Placed(long index, Configuration configuration, long time) {}
 
     /// Starts without a configuration.
     public Memberships() {}
@@ -72,7 +72,11 @@ public final class Memberships {
 
     private static @Nullable Placed placed(PartitionLog log, long bound) {
         Optional<Entry> found = bound <= 0 ? Optional.empty() : log.configuration(bound);
-        return found.map(entry -> new Placed(entry.index(), Configuration.decode(entry.payload())))
+        return found.map(entry ->
+                        new Placed(
+                                entry.index(),
+                                Configuration.decode(entry.payload()),
+                                Configuration.timeOf(entry.payload())))
                 .orElse(null);
     }
 
@@ -123,6 +127,16 @@ public final class Memberships {
     /// {@return the index of [#confirmed]; 0 if there is no configuration}
     public long firstIndex() {
         return placed.isEmpty() ? 0 : placed.getFirst().index();
+    }
+
+    /// {@return the index of [#latest]; 0 if there is no configuration}
+    public long lastIndex() {
+        return placed.isEmpty() ? 0 : placed.getLast().index();
+    }
+
+    /// {@return the time of [#latest]; 0 if it has none}
+    long lastTime() {
+        return placed.isEmpty() ? 0 : placed.getLast().time();
     }
 
     /// {@return the members of all configurations in force, sorted}

@@ -38,6 +38,7 @@ public final class ReplicaLog {
     private final Repair repair;
     private final Ancestry ancestry;
     private final EntryCheck entryCheck;
+    private final CommitTimes times;
     private final TailSequences tail = new TailSequences();
     private final Condition condition;
 
@@ -67,6 +68,7 @@ public final class ReplicaLog {
         this.repair = new Repair(this, context);
         this.ancestry = new Ancestry(this, context);
         this.entryCheck = new EntryCheck(this, ancestry);
+        this.times = new CommitTimes(this, context.clock());
         LogState state = log.state();
         promises = new Promises(this, context, log, state);
         condition = state.condition();
@@ -82,6 +84,7 @@ public final class ReplicaLog {
             watermark = new LogPosition(memberships.proven(), epochAt(memberships.proven()));
         }
         readTail();
+        times.tryLoad();
     }
 
     private void readTail() {
@@ -126,6 +129,11 @@ public final class ReplicaLog {
         return ancestry;
     }
 
+    /// {@return the source of commit times}
+    public CommitTimes times() {
+        return times;
+    }
+
     /// {@return the repair of damaged entries}
     public Repair repair() {
         return repair;
@@ -137,6 +145,7 @@ public final class ReplicaLog {
     public void append(Entry entry) {
         promises.saveLearnedEpoch();
         log.append(entry);
+        times.onAppended(entry);
         lastIndex = entry.index();
         lastEpoch = entry.epoch();
         nextSequence += entry.eventCount();

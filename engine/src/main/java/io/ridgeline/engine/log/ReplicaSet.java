@@ -54,6 +54,7 @@ public final class ReplicaSet {
         isFoundingMember = false;
         try {
             memberships.read(storage, log.watermark().index(), log.lastIndex());
+            context.clock().raise(memberships.lastTime());
             isFoundingMember =
                     log.lastIndex() > 0
                             && storage.configuration(1)

@@ -67,6 +67,7 @@ final class AppendResultCodec {
                             out.varint(stream.lastVersion());
                         }
                         out.u8(appended.duplicate() ? 1 : 0);
+                        PartitionMessageCodec.lastTime(appended.lastTime(), out);
                         yield 1;
                     }
                     case VersionConflict conflict -> {
@@ -160,7 +161,14 @@ final class AppendResultCodec {
                     streams.add(
                             new StreamVersions(NodeMessageCodec.stream(in), in.size(), in.size()));
                 }
-                yield new Appended(partition, history, first, last, streams, in.flag());
+                yield new Appended(
+                        partition,
+                        history,
+                        first,
+                        last,
+                        streams,
+                        in.flag(),
+                        PartitionMessageCodec.lastTime(in));
             }
             case 2 ->
                     new VersionConflict(

@@ -26,6 +26,9 @@ public sealed interface FromCoordinator extends PartitionMessage {
     /// Are you still in my epoch? Answered by [ToCoordinator.RoundAnswer].
     record RoundRequest(Header header, long round) implements FromCoordinator {}
 
+    /// May I close times up to this horizon? Answered by [ToCoordinator.HorizonGrant].
+    record HorizonRequest(Header header, long round, long time) implements FromCoordinator {}
+
     /// Take over at once.
     ///
     /// @param placed whether an operator or balancing asked for it, so that the partition stays

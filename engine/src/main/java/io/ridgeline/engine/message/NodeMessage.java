@@ -4,6 +4,7 @@ import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.request.TransactionStep;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.ProtocolVersions;
@@ -93,6 +94,7 @@ public sealed interface NodeMessage extends Message {
     /// @param receiverStartedAt the incarnation that the append is for; a later one cannot know
     ///   whether it was executed before
     /// @param step null for an ordinary append
+    /// @param after the sender's clock, which the commit time must exceed (O2); 0 for none
     record ExecuteForward(
             long requestId,
             PartitionId partition,
@@ -102,7 +104,8 @@ public sealed interface NodeMessage extends Message {
             List<AppendCondition> conditions,
             Transaction transaction,
             long receiverStartedAt,
-            @Nullable TransactionStep step)
+            @Nullable TransactionStep step,
+            long after)
             implements Forward {
         public ExecuteForward {
             tried = List.copyOf(tried);
@@ -126,6 +129,22 @@ public sealed interface NodeMessage extends Message {
 
     /// The answer to a [ReadIndexForward].
     record ReadIndexAnswer(long requestId, ReadIndexResult result) implements NodeMessage {}
+
+    /// The clocks of the sender, which accompany each heartbeat.
+    ///
+    /// @param latest the hybrid clock
+    /// @param wallMicros the uncorrected wall clock
+    record Clocks(long latest, long wallMicros) implements NodeMessage {}
+
+    /// Asks the coordinators of a bucket to close a time, for the ordered readers of the sender.
+    record CloseRequest(long time) implements NodeMessage {}
+
+    /// Answers to [CloseRequest]s, of any number of partitions.
+    record CloseAnswer(List<ClosedTime> closed) implements NodeMessage {
+        public CloseAnswer {
+            closed = List.copyOf(closed);
+        }
+    }
 
     /// Tells a process that a newer incarnation of its node exists.
     ///

@@ -1,5 +1,8 @@
 package io.ridgeline.engine.message;
 
+import io.ridgeline.engine.message.NodeMessage.Clocks;
+import io.ridgeline.engine.message.NodeMessage.CloseAnswer;
+import io.ridgeline.engine.message.NodeMessage.CloseRequest;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.ExecuteAnswer;
 import io.ridgeline.engine.message.NodeMessage.ExecuteForward;
@@ -15,6 +18,7 @@ import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.request.TransactionAttempt;
 import io.ridgeline.engine.request.TransactionStep;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.ProtocolVersions;
@@ -39,6 +43,9 @@ final class NodeMessageCodec {
     private static final int OUTDATED = 67;
     private static final int READ_FORWARD = 68;
     private static final int READ_ANSWER = 69;
+    private static final int CLOCKS = 70;
+    private static final int CLOSE_REQUEST = 71;
+    private static final int CLOSE_ANSWER = 72;
 
     private static final int ANY = 0;
     private static final int NO_STREAM = 1;
@@ -88,6 +95,7 @@ final class NodeMessageCodec {
                     out.u8(STEPS.indexOf(step.kind()));
                     step.attempt().encode(out);
                 }
+                PartitionMessageCodec.lastTime(forward.after(), out);
                 yield FORWARD;
             }
             case ExecuteAnswer answer -> {
@@ -113,6 +121,20 @@ final class NodeMessageCodec {
                 out.varint(answer.requestId());
                 ReadIndexResultCodec.encode(answer.result(), out);
                 yield READ_ANSWER;
+            }
+            case Clocks(long latest, long wallMicros) -> {
+                out.u64(latest);
+                out.u64(wallMicros);
+                yield CLOCKS;
+            }
+            case CloseRequest(long time) -> {
+                out.u64(time);
+                yield CLOSE_REQUEST;
+            }
+            case CloseAnswer(List<ClosedTime> closed) -> {
+                out.varint(closed.size());
+                closed.forEach(each -> closedTime(each, out));
+                yield CLOSE_ANSWER;
             }
         };
     }
@@ -158,7 +180,8 @@ final class NodeMessageCodec {
                                 ? null
                                 : new TransactionStep(
                                         STEPS.get(in.place(STEPS.size())),
-                                        TransactionAttempt.decode(in)));
+                                        TransactionAttempt.decode(in)),
+                        PartitionMessageCodec.lastTime(in));
             }
             case ANSWER -> new ExecuteAnswer(in.size(), AppendResultCodec.decode(in));
             case OUTDATED -> new OutdatedIncarnation(in.u64());
@@ -169,6 +192,9 @@ final class NodeMessageCodec {
                             in.size(),
                             isAbsent(in) ? null : in.string());
             case READ_ANSWER -> new ReadIndexAnswer(in.size(), ReadIndexResultCodec.decode(in));
+            case CLOCKS -> new Clocks(in.u64(), in.u64());
+            case CLOSE_REQUEST -> new CloseRequest(in.u64());
+            case CLOSE_ANSWER -> new CloseAnswer(closedTimes(in));
             default -> null;
         };
     }
@@ -207,6 +233,28 @@ final class NodeMessageCodec {
                 Phase.of(in.u8()),
                 PartitionMessageCodec.position(in),
                 PartitionMessageCodec.position(in));
+    }
+
+    private static void closedTime(ClosedTime closed, ByteWriter out) {
+        out.u32(closed.partition().value());
+        out.varint(closed.history());
+        out.u64(closed.time());
+        PartitionMessageCodec.position(closed.position(), out);
+        out.zigzag(closed.lastSequence());
+    }
+
+    private static List<ClosedTime> closedTimes(ByteReader in) {
+        List<ClosedTime> closed = new ArrayList<>();
+        for (int left = in.count(16); left > 0; left--) {
+            closed.add(
+                    new ClosedTime(
+                            new PartitionId(in.u32()),
+                            in.small(),
+                            in.u64(),
+                            PartitionMessageCodec.position(in),
+                            in.zigzag()));
+        }
+        return closed;
     }
 
     static void nodes(List<NodeId> nodes, ByteWriter out) {

@@ -1,6 +1,7 @@
 package io.ridgeline.engine.message;
 
 import io.ridgeline.engine.message.FromCoordinator.ConfirmTransaction;
+import io.ridgeline.engine.message.FromCoordinator.HorizonRequest;
 import io.ridgeline.engine.message.FromCoordinator.MemoryLost;
 import io.ridgeline.engine.message.FromCoordinator.RemovalConsent;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
@@ -14,6 +15,7 @@ import io.ridgeline.engine.message.Takeover.PollRequest;
 import io.ridgeline.engine.message.Takeover.TakeoverPromise;
 import io.ridgeline.engine.message.Takeover.TakeoverRefusal;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
+import io.ridgeline.engine.message.ToCoordinator.HorizonGrant;
 import io.ridgeline.engine.message.ToCoordinator.RemovalRequest;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateRefusal;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
@@ -54,6 +56,8 @@ final class PartitionMessageCodec {
     private static final int MEMORY_LOST = 17;
     private static final int REMOVAL_REQUEST = 18;
     private static final int REMOVAL_CONSENT = 19;
+    private static final int HORIZON_REQUEST = 20;
+    private static final int HORIZON_GRANT = 21;
 
     private PartitionMessageCodec() {}
 
@@ -142,9 +146,10 @@ final class PartitionMessageCodec {
                 members.forEach(out::uuid);
                 yield TAKEOVER_REQUEST;
             }
-            case TakeoverPromise(_, LogPosition last, LogPosition watermark) -> {
+            case TakeoverPromise(_, LogPosition last, LogPosition watermark, long ceiling) -> {
                 position(last, out);
                 position(watermark, out);
+                lastTime(ceiling, out);
                 yield TAKEOVER_PROMISE;
             }
             case TakeoverRefusal(_, long refusedEpoch, boolean blank) -> {
@@ -169,6 +174,15 @@ final class PartitionMessageCodec {
                 out.varint(acknowledgedIndex);
                 yield MEMORY_LOST;
             }
+            case HorizonRequest(_, long round, long time) -> {
+                out.varint(round);
+                out.u64(time);
+                yield HORIZON_REQUEST;
+            }
+            case HorizonGrant(_, long round) -> {
+                out.varint(round);
+                yield HORIZON_GRANT;
+            }
             case RemovalRequest _ -> REMOVAL_REQUEST;
             case RemovalConsent(_, UUID removed) -> {
                 out.uuid(removed);
@@ -182,7 +196,7 @@ final class PartitionMessageCodec {
         if (type >= NodeMessageCodec.FIRST_TYPE) {
             return NodeMessageCodec.decode(type, in);
         }
-        if (type < WRITE || type > REMOVAL_CONSENT) {
+        if (type < WRITE || type > HORIZON_GRANT) {
             return null;
         }
         Header header = new Header(new PartitionId(in.u32()), in.small(), in.size(), in.uuid());
@@ -218,7 +232,8 @@ final class PartitionMessageCodec {
                             position(in),
                             position(in));
             case TAKEOVER_REQUEST -> new TakeoverRequest(header, in.flag(), uuids(in));
-            case TAKEOVER_PROMISE -> new TakeoverPromise(header, position(in), position(in));
+            case TAKEOVER_PROMISE ->
+                    new TakeoverPromise(header, position(in), position(in), lastTime(in));
             case TAKEOVER_REFUSAL -> new TakeoverRefusal(header, in.size(), in.flag());
             case TURN_PASSED -> new PollHandover(header);
             case TRANSFER_CONSENT -> new TransferConsent(header, in.flag());
@@ -227,6 +242,8 @@ final class PartitionMessageCodec {
             case MEMORY_LOST -> new MemoryLost(header, in.size());
             case REMOVAL_REQUEST -> new RemovalRequest(header);
             case REMOVAL_CONSENT -> new RemovalConsent(header, in.uuid());
+            case HORIZON_REQUEST -> new HorizonRequest(header, in.size(), in.u64());
+            case HORIZON_GRANT -> new HorizonGrant(header, in.size());
             default -> throw new MalformedDataException("no decoder for message type " + type);
         };
     }
@@ -238,6 +255,17 @@ final class PartitionMessageCodec {
 
     static LogPosition position(ByteReader in) {
         return new LogPosition(in.size(), in.size());
+    }
+
+    /// A time at the end of a message, where those of earlier versions have none. 0 is left out.
+    static void lastTime(long time, ByteWriter out) {
+        if (time != 0) {
+            out.u64(time);
+        }
+    }
+
+    static long lastTime(ByteReader in) {
+        return in.remaining() < Long.BYTES ? 0 : in.u64();
     }
 
     private static List<UUID> uuids(ByteReader in) {

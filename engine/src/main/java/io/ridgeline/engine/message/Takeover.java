@@ -40,7 +40,9 @@ public sealed interface Takeover extends PartitionMessage {
     }
 
     /// The epoch is promised, durably, and this is where the replica's log ends.
-    record TakeoverPromise(Header header, LogPosition last, LogPosition watermark)
+    ///
+    /// @param ceiling at or above all horizons that its node has granted; 0 if there were none
+    record TakeoverPromise(Header header, LogPosition last, LogPosition watermark, long ceiling)
             implements Takeover {}
 
     /// The epoch is not promised. The header has the promised one.

@@ -29,6 +29,9 @@ public sealed interface ToCoordinator extends PartitionMessage {
     /// The replica is still in the coordinator's epoch, as of this round.
     record RoundAnswer(Header header, long round) implements ToCoordinator {}
 
+    /// The replica is in the coordinator's epoch, and its ceiling covers the horizon of this round.
+    record HorizonGrant(Header header, long round) implements ToCoordinator {}
+
     /// The layout wants the partition on other nodes. May this replica be removed? Answered by
     /// [FromCoordinator.RemovalConsent], or not at all.
     record RemovalRequest(Header header) implements ToCoordinator {}

@@ -2,10 +2,12 @@ package io.ridgeline.engine.peer;
 
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
+import io.ridgeline.engine.context.NodeClock;
 import io.ridgeline.engine.context.NodeMap;
 import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.message.Message;
 import io.ridgeline.engine.message.NodeMessage;
+import io.ridgeline.engine.message.NodeMessage.Clocks;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.Heartbeat;
 import io.ridgeline.engine.replica.PartitionReplica;
@@ -29,6 +31,7 @@ public final class PeerSet implements FailureDetector {
     private final Collection<PartitionReplica> replicas;
     private final PeerListener listener;
     private final LongSupplier clock;
+    private final NodeClock nodeClock;
     private final NodeId self;
     private final NodeMap<Peer> peers = new NodeMap<>();
 
@@ -46,7 +49,9 @@ public final class PeerSet implements FailureDetector {
             Ports ports,
             Collection<PartitionReplica> replicas,
             PeerListener listener,
-            LongSupplier clock) {
+            LongSupplier clock,
+            NodeClock nodeClock) {
+        this.nodeClock = nodeClock;
         this.settings = settings;
         this.ports = ports;
         this.replicas = replicas;
@@ -159,6 +164,12 @@ public final class PeerSet implements FailureDetector {
         }
     }
 
+    /// The clocks of another node have arrived.
+    public void onClocks(NodeId sender, Clocks clocks) {
+        nodeClock.onPeerWall(sender, clocks.wallMicros());
+        nodeClock.raise(clocks.latest());
+    }
+
     /// Has a replica's digest sent to all nodes until each has acknowledged it.
     public void sendDigest(PartitionReplica replica) {
         for (Peer peer : peers.values()) {
@@ -199,6 +210,7 @@ public final class PeerSet implements FailureDetector {
         }
         heartbeatAt = now + settings.timings().heartbeatNanos();
         sendDigestsAtRest();
+        Clocks clocks = new Clocks(nodeClock.latest(), nodeClock.ownWallMicros());
         boolean changed = false;
         for (Peer peer : peers.values()) {
             boolean wasAlive = peer.isAlive();
@@ -211,6 +223,7 @@ public final class PeerSet implements FailureDetector {
                     listener.onSilent(peer.node());
                 }
             }
+            peer.send(Lane.CONTROL, clocks);
             peer.send(Lane.CONTROL, peer.heartbeat(diskStalledNanos, now));
         }
         if (changed) {

@@ -3,6 +3,7 @@ package io.ridgeline.engine.query;
 import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.NewEvent;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
@@ -96,7 +97,7 @@ public final class HiddenEvents {
         } else if (skipped.isEmpty() || skipped.get(event.sequence()) == null) {
             return reader.test(transaction, event);
         }
-        Transaction placeholder = placeholder(transaction.partitionKey(), event);
+        Transaction placeholder = placeholder(transaction, event);
         Events only = placeholder.events();
         only.next();
         return reader.test(placeholder, only);
@@ -109,10 +110,10 @@ public final class HiddenEvents {
                 || event.version() < firstVersion(transaction.streams().get(event.streamPlace()));
     }
 
-    private static Transaction placeholder(String partitionKey, Events event) {
+    private static Transaction placeholder(Transaction original, Events event) {
         Transaction placeholder =
                 Transaction.of(
-                        partitionKey,
+                        original.partitionKey(),
                         List.of(
                                 new NewEvent(
                                         event.id(),
@@ -125,6 +126,8 @@ public final class HiddenEvents {
                                         NOTHING,
                                         NOTHING)));
         placeholder.assign(event.sequence(), new long[] {event.version()});
-        return placeholder;
+        return original.commitTime() == 0
+                ? placeholder
+                : placeholder.committedAt(Ordinals.ofEvent(original.commitTime(), event.place()));
     }
 }

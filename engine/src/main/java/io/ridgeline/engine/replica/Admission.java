@@ -131,6 +131,7 @@ public final class Admission {
         }
         try {
             locks.load();
+            log.times().load();
             TransactionStep step = request.step();
             if (step == null) {
                 sequencer.decide(request, available);

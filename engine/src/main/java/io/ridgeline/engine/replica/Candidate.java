@@ -121,7 +121,9 @@ public final class Candidate extends RoleState {
     private void requestPromises() {
         requested = true;
         granted.put(
-                host.self(), new TakeoverPromise(promises.header(), log.last(), log.watermark()));
+                host.self(),
+                new TakeoverPromise(
+                        promises.header(), log.last(), log.watermark(), host.ceiling()));
         requestMissing();
         advance();
     }
@@ -213,6 +215,8 @@ public final class Candidate extends RoleState {
         }
         for (TakeoverPromise promise : granted.values()) {
             log.takeWatermark(promise.watermark());
+            // Earlier coordinators may have closed any time up to it (O9).
+            host.clock().raise(promise.ceiling());
         }
         if (adopted) {
             host.record(

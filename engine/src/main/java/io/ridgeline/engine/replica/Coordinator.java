@@ -13,6 +13,7 @@ import io.ridgeline.engine.coordinator.Restore;
 import io.ridgeline.engine.coordinator.Rounds;
 import io.ridgeline.engine.coordinator.Sequencer;
 import io.ridgeline.engine.coordinator.Suspensions;
+import io.ridgeline.engine.coordinator.TimeCloser;
 import io.ridgeline.engine.coordinator.Transfer;
 import io.ridgeline.engine.coordinator.WriteQueue;
 import io.ridgeline.engine.log.Configuration;
@@ -21,6 +22,7 @@ import io.ridgeline.engine.log.EpochStart.Reason;
 import io.ridgeline.engine.message.Header;
 import io.ridgeline.engine.message.NodeMessage.Phase;
 import io.ridgeline.engine.message.ToCoordinator;
+import io.ridgeline.engine.message.ToCoordinator.HorizonGrant;
 import io.ridgeline.engine.message.ToCoordinator.RemovalRequest;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateRefusal;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
@@ -71,6 +73,7 @@ public final class Coordinator extends RoleState {
     private final Suspensions suspensions;
     private final LogVersionUpgrade upgrade;
     private final Restore restore;
+    private final TimeCloser closer;
     private final Transfer transfer;
     private final Failback failback;
     private final Admission admission;
@@ -121,6 +124,7 @@ public final class Coordinator extends RoleState {
         this.configurationChanges = new ConfigurationChanges(log, host, sequencer);
         this.upgrade = new LogVersionUpgrade(log, host, replica.detector, configurationChanges);
         this.restore = new Restore(log, host, replication);
+        this.closer = new TimeCloser(log, host, restore);
         this.transfer = new Transfer(log, host);
         this.failback =
                 new Failback(
@@ -167,7 +171,7 @@ public final class Coordinator extends RoleState {
         inherited = log.lastIndex() - log.watermark().index();
         try {
             if (first != null) {
-                sequencer.append(EntryKind.CONFIGURATION, first.encode());
+                sequencer.append(first);
             }
             EpochStart start = new EpochStart(host.settings().self(), reason);
             epochStart = sequencer.append(EntryKind.EPOCH_START, start.encode());
@@ -233,6 +237,16 @@ public final class Coordinator extends RoleState {
         admission.onReadIndex(request);
     }
 
+    @Override
+    public void onCloseRequest(NodeId node, long time) {
+        closer.onRequest(node, time);
+    }
+
+    @Override
+    public void onCeilingSaved() {
+        host.touch();
+    }
+
     // ---- replicas ----
 
     @Override
@@ -266,6 +280,7 @@ public final class Coordinator extends RoleState {
                 replication.onRoundAnswer(progress, header.storageId(), round);
                 countRounds();
             }
+            case HorizonGrant grant -> closer.onGrant(sender.node(), grant);
             case RemovalRequest _ -> {
                 // It asks again.
             }
@@ -478,6 +493,7 @@ public final class Coordinator extends RoleState {
         rounds.endTurn();
         countRounds();
         replication.endTurn();
+        closer.endTurn();
         host.logMoved();
     }
 

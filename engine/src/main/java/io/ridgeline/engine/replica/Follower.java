@@ -6,6 +6,7 @@ import io.ridgeline.engine.log.PartitionWriteBuffer;
 import io.ridgeline.engine.log.ReplicaLog.Applied;
 import io.ridgeline.engine.message.FromCoordinator;
 import io.ridgeline.engine.message.FromCoordinator.ConfirmTransaction;
+import io.ridgeline.engine.message.FromCoordinator.HorizonRequest;
 import io.ridgeline.engine.message.FromCoordinator.MemoryLost;
 import io.ridgeline.engine.message.FromCoordinator.RemovalConsent;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
@@ -48,6 +49,7 @@ public final class Follower extends RoleState {
     private final TakeoverTimer takeoverTimer;
     private final LearnerCatchUp learnerCatchUp;
     private final RemovalTimer removalTimer;
+    private final HorizonGrants horizonGrants;
 
     /// Writes that wait for the new coordinator after a transfer.
     private final Queue<ExecuteTransaction> held = new ArrayDeque<>();
@@ -85,6 +87,7 @@ public final class Follower extends RoleState {
                         failures -> Candidate.start(replica, Reason.TAKEOVER, failures));
         learnerCatchUp = new LearnerCatchUp(log, host, replica.detector, replica.leadership);
         removalTimer = new RemovalTimer(log, host);
+        horizonGrants = new HorizonGrants(promises, host);
     }
 
     @Override
@@ -123,6 +126,7 @@ public final class Follower extends RoleState {
             case RoundRequest(_, long round) ->
                     host.send(
                             sender.node(), Lane.CONTROL, new RoundAnswer(promises.header(), round));
+            case HorizonRequest request -> horizonGrants.onRequest(sender.node(), request);
             case TransferConsent(_, boolean placed) -> onConsent(placed);
             case MemoryLost(_, long acknowledged) -> onMemoryLost(sender, acknowledged);
             case RemovalConsent _ -> throw log.violation("not a message for a role: " + message);
@@ -298,6 +302,17 @@ public final class Follower extends RoleState {
         checkVote();
     }
 
+    @Override
+    void onWatermarkHeard(LogPosition watermark) {
+        log.takeWatermark(watermark);
+        checkVote();
+    }
+
+    @Override
+    public void onCeilingSaved() {
+        horizonGrants.answer();
+    }
+
     private void onMemoryLost(Incarnation sender, long acknowledged) {
         if (log.lastIndex() >= acknowledged) {
             return;
@@ -344,7 +359,7 @@ public final class Follower extends RoleState {
             host.send(
                     to.node(),
                     Lane.CONTROL,
-                    new TakeoverPromise(promises.header(), last, log.watermark()));
+                    new TakeoverPromise(promises.header(), last, log.watermark(), host.ceiling()));
         }
     }
 

@@ -32,6 +32,7 @@ import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.request.ReadIndexRequest.Level;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.Placement;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.spi.Incarnation;
@@ -436,6 +437,14 @@ public final class PartitionReplica {
         }
         role.onContactChanged();
         answerConfirmed();
+    }
+
+    /// A closed time names a confirmed position, so readers need not wait for the next watermark.
+    public void onClosed(ClosedTime closed) {
+        if (closed.history() == promises.history()) {
+            role.onWatermarkHeard(closed.position());
+            answerConfirmed();
+        }
     }
 
     /// Another node was restarted, which voids the claims of its last incarnation.

@@ -140,7 +140,7 @@ public final class Recovery {
                 log.memberships()
                         .latest()
                         .forking(new Member(host.self(), log.storageId()), fork)
-                        .encode();
+                        .encode(host.clock());
         if (host.clientBytesFree() < payload.remaining() + Entry.HEADER_BYTES) {
             answer(Refused.DISK_FULL);
         } else if (recover.dryRun()) {

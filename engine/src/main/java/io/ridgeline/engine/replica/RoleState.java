@@ -20,6 +20,7 @@ import io.ridgeline.engine.state.PartitionStatus.Degradation;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.storage.LogPosition;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -142,6 +143,15 @@ public abstract sealed class RoleState permits Follower, Candidate, Coordinator,
     void onReadIndex(ReadIndexRequest request) {
         forwarder.forward(request);
     }
+
+    /// A node waits until a time is closed. Only a coordinator answers.
+    public void onCloseRequest(NodeId node, long time) {}
+
+    /// The ceiling that this replica has asked for may be durable now.
+    public void onCeilingSaved() {}
+
+    /// A coordinator has named a confirmed position of this history.
+    void onWatermarkHeard(LogPosition watermark) {}
 
     /// Keeps a write that was held during a transfer for the next coordinator.
     void hold(ExecuteTransaction request) {

@@ -51,7 +51,8 @@ public final class StatusReporter {
                 log.memberships().forks(),
                 log.replicas().quorumInUse(),
                 log.memberships().origin(),
-                log.confirmedEnd());
+                log.confirmedEnd(),
+                log.memberships().isEmpty() ? 0 : log.memberships().latest().logVersion());
     }
 
     /// {@return the state of this replica for operators}

@@ -24,13 +24,15 @@ public sealed interface AppendResult {
     /// @param lastSequence the sequence of the last event
     /// @param streams in the order of the transaction
     /// @param duplicate whether an earlier attempt with the same event ids appended them
+    /// @param lastTime the ordinal of the last event; 0 if it has no commit time
     record Appended(
             PartitionId partition,
             int history,
             long firstSequence,
             long lastSequence,
             List<StreamVersions> streams,
-            boolean duplicate)
+            boolean duplicate,
+            long lastTime)
             implements AppendResult {
         public Appended {
             streams = List.copyOf(streams);
@@ -45,7 +47,8 @@ public sealed interface AppendResult {
                     transaction.firstSequence(),
                     transaction.lastSequence(),
                     versions(transaction),
-                    duplicate);
+                    duplicate,
+                    transaction.lastTime());
         }
 
         private static List<StreamVersions> versions(Transaction transaction) {

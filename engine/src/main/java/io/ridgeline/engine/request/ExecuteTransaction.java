@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Confirmed writes of a partition are answered in log order. The reply must not call the shard.
 public final class ExecuteTransaction {
     private final PartitionId partition;
-    private final Transaction transaction;
+    private Transaction transaction;
     private final List<AppendCondition> conditions;
     private final @Nullable TransactionStep step;
     private final long deadlineNanos;
@@ -69,6 +69,11 @@ public final class ExecuteTransaction {
     /// {@return the events}
     public Transaction transaction() {
         return transaction;
+    }
+
+    /// Replaces the events by the same ones with their commit time.
+    public void setTransaction(Transaction timed) {
+        transaction = timed;
     }
 
     /// {@return the conditions}

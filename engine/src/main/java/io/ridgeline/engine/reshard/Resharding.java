@@ -388,6 +388,13 @@ public final class Resharding {
                         .mapToLong(parent -> parent.end().position().epoch())
                         .max()
                         .orElseThrow();
+        // Events without a commit time must not follow those of a parent that has them.
+        for (EndEntry parent : parents) {
+            Configuration other = parent.children().get(log.partition());
+            if (other != null && other.logVersion() > first.logVersion()) {
+                first = first.withLogVersion(other.logVersion());
+            }
+        }
         log.promises().joinHistory(history);
         log.promises().inherit(epoch);
         log.append(

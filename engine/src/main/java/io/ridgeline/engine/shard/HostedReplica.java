@@ -1,6 +1,7 @@
 package io.ridgeline.engine.shard;
 
 import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.context.NodeClock;
 import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.forward.Forwarding;
 import io.ridgeline.engine.lineage.Lineage;
@@ -16,6 +17,7 @@ import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.reshard.Resharding;
 import io.ridgeline.engine.settings.ShardSettings;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.Placement;
 import io.ridgeline.spi.Incarnation;
@@ -53,7 +55,10 @@ final class HostedReplica implements ReplicaHost {
             ReplicaTable replicas,
             PeerSet peers,
             Forwarding forwarding,
-            Resharding resharding) {}
+            Resharding resharding,
+            NodeClock clock,
+            Ceiling ceiling,
+            ClosedTimeExchange closedTimes) {}
 
     HostedReplica(
             Services shard,
@@ -239,6 +244,26 @@ final class HostedReplica implements ReplicaHost {
     @Override
     public long now() {
         return scheduler.now();
+    }
+
+    @Override
+    public NodeClock clock() {
+        return shard.clock();
+    }
+
+    @Override
+    public long ceiling() {
+        return shard.ceiling().saved();
+    }
+
+    @Override
+    public void raiseCeiling(long time) {
+        shard.ceiling().raise(time, this);
+    }
+
+    @Override
+    public void sendClosed(NodeId to, ClosedTime closed) {
+        shard.closedTimes().send(to, closed);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.context.ByteBudget;
 import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.context.NodeClock;
 import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.forward.Forwarding;
 import io.ridgeline.engine.forward.RequestExecutor;
@@ -77,6 +78,9 @@ public final class Shard {
     private final Forwarding forwarding;
     private final Resharding resharding;
     private final ChildRouter childRouter;
+    private final NodeClock clock;
+    private final Ceiling ceiling;
+    private final ClosedTimeExchange closedTimes;
 
     private long syncStartedAt = -1;
     private boolean hasJustSynced;
@@ -88,7 +92,17 @@ public final class Shard {
     ///
     /// @param bucket owned by the shard's thread from now on
     /// @param random used only by this shard, for jitter and nonces
-    public Shard(ShardSettings settings, LogBucket bucket, Ports ports, RandomGenerator random) {
+    /// @param clock shared by all shards of the node
+    /// @param savedCeiling the last time that [Ports#saveCeiling] has made durable; 0 for none
+    public Shard(
+            ShardSettings settings,
+            LogBucket bucket,
+            Ports ports,
+            RandomGenerator random,
+            NodeClock clock,
+            long savedCeiling) {
+        this.clock = clock;
+        this.ceiling = new Ceiling(ports, savedCeiling);
         this.settings = settings;
         this.bucket = bucket;
         this.ports = ports;
@@ -101,7 +115,12 @@ public final class Shard {
         this.replicas = new ReplicaTable(settings.replicas());
         this.peers =
                 new PeerSet(
-                        settings, ports, replicas.opened(), new ContactListener(), scheduler::now);
+                        settings,
+                        ports,
+                        replicas.opened(),
+                        new ContactListener(),
+                        scheduler::now,
+                        clock);
         this.forwarding =
                 new Forwarding(
                         settings,
@@ -110,7 +129,10 @@ public final class Shard {
                         partition -> replicas.placements().get(partition),
                         random.nextLong() >>> 2,
                         scheduler::now,
+                        clock,
                         new LocalExecutor());
+        this.closedTimes =
+                new ClosedTimeExchange(settings.self().node(), ports, replicas, peers, forwarding);
         this.resharding = new Resharding(replicas, ports, peers);
         this.childRouter =
                 new ChildRouter(
@@ -126,7 +148,10 @@ public final class Shard {
                                 replicas,
                                 peers,
                                 forwarding,
-                                resharding),
+                                resharding,
+                                clock,
+                                ceiling,
+                                closedTimes),
                         bucket);
     }
 
@@ -207,6 +232,9 @@ public final class Shard {
             case NodeMessage.ExecuteAnswer answer -> forwarding.onAnswer(sender, answer);
             case NodeMessage.ReadIndexForward forward -> forwarding.onForward(sender, forward);
             case NodeMessage.ReadIndexAnswer answer -> forwarding.onAnswer(sender, answer);
+            case NodeMessage.Clocks clocks -> peers.onClocks(sender.node(), clocks);
+            case NodeMessage.CloseRequest(long time) -> closedTimes.onRequest(sender.node(), time);
+            case NodeMessage.CloseAnswer answer -> closedTimes.onAnswer(answer);
             case NodeMessage.OutdatedIncarnation(long newest) -> lifecycle.onOutdated(newest);
         }
     }
@@ -324,6 +352,21 @@ public final class Shard {
         }
     }
 
+    /// Ordered readers of this node wait until all partitions of the bucket have closed a time.
+    /// [Ports#closed] reports each one. Requests can be lost, so repeat this while readers wait.
+    ///
+    /// @param time a later time than the node's clock counts as that
+    public void onCloseWanted(long time, long nowNanos) {
+        scheduler.setNow(nowNanos);
+        closedTimes.request(Math.min(time, clock.now()));
+    }
+
+    /// A ceiling of [Ports#saveCeiling] is durable.
+    public void onCeilingSaved(long time, long nowNanos) {
+        scheduler.setNow(nowNanos);
+        ceiling.onSaved(time);
+    }
+
     /// Executes an operator's command.
     public void onCommand(AdminCommand command, long nowNanos) {
         scheduler.setNow(nowNanos);
@@ -388,6 +431,7 @@ public final class Shard {
         childRouter.endTurn();
         scheduler.servePages(settings.limits().bulkBytesPerTurnMax());
         scheduler.endTurn();
+        closedTimes.endTurn();
         peers.flush();
         needsSync = hasJustSynced && !lifecycle.hasStorageFailed() && bucket.isDirty();
         hasJustSynced = false;

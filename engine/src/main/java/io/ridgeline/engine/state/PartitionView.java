@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param forks the last-resort recoveries, oldest first
 /// @param origin null unless the partition was restored from a backup
 /// @param end null unless the end of the partition is at or below the watermark
+/// @param logVersion the version of the log; 0 if it is not known
 public record PartitionView(
         @Nullable NodeId coordinator,
         long epoch,
@@ -30,7 +31,8 @@ public record PartitionView(
         List<Fork> forks,
         QuorumInUse quorum,
         @Nullable Origin origin,
-        @Nullable PartitionEnd end) {
+        @Nullable PartitionEnd end,
+        int logVersion) {
     /// {@return the last sequence that readers see, which excludes the trims after the end}
     public long lastVisibleSequence() {
         return end == null ? lastSequence : end.lastSequence();
@@ -60,6 +62,7 @@ public record PartitionView(
                 forks,
                 quorum,
                 origin,
-                end);
+                end,
+                logVersion);
     }
 }

@@ -109,7 +109,8 @@ public final class KeyLocks {
 
     void lock(LocksEntry.Prepare prepare, long index) {
         String key = prepare.part().partitionKey();
-        int bytes = Entry.HEADER_BYTES + prepare.part().lengthBytes();
+        int bytes =
+                Entry.HEADER_BYTES + prepare.part().lengthBytes() + Transaction.COMMIT_TIME_BYTES;
         byKey.put(
                 key,
                 new KeyLock(

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ridgeline.engine.MemoryBucket;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.context.HybridClock;
+import io.ridgeline.engine.context.NodeClock;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.message.Message;
@@ -13,6 +15,7 @@ import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.engine.settings.Timings;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.Placement;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
@@ -109,6 +112,24 @@ class ReplicaLogTest {
 
     /// The context of node `a`, which ignores all effects.
     private static final class NodeA implements ReplicaContext {
+        private final NodeClock clock = new HybridClock(0, () -> 0, () -> 0);
+
+        @Override
+        public NodeClock clock() {
+            return clock;
+        }
+
+        @Override
+        public long ceiling() {
+            return 0;
+        }
+
+        @Override
+        public void raiseCeiling(long time) {}
+
+        @Override
+        public void sendClosed(NodeId to, ClosedTime closed) {}
+
         @Override
         public PartitionId partition() {
             return P;

@@ -124,7 +124,7 @@ class CodecTest {
         all.put("poll-request", new PollRequest(H, -5));
         all.put("poll-answer", new PollAnswer(H, -5, true, false, true, at(9, 2), at(8, 2)));
         all.put("takeover-request", new TakeoverRequest(H, true, List.of(new UUID(1, 2))));
-        all.put("takeover-promise", new TakeoverPromise(H, at(9, 2), at(8, 2)));
+        all.put("takeover-promise", new TakeoverPromise(H, at(9, 2), at(8, 2), 0));
         all.put("takeover-refusal", new TakeoverRefusal(H, 299, false));
         all.put("turn-passed", new PollHandover(H));
         all.put("transfer-consent", new TransferConsent(H, true));
@@ -161,7 +161,8 @@ class CodecTest {
                                 new StreamCondition(S, new Expectation.ExactVersion(4))),
                         transaction(),
                         1_700_000_000_002L,
-                        null));
+                        null,
+                        0));
         results().forEach((name, result) -> all.put(name, new ExecuteAnswer(6, result)));
         all.put("outdated", new OutdatedIncarnation(1_700_000_000_000L));
         all.put("read-forward", new ReadIndexForward(6, P, 5_000, null));
@@ -188,7 +189,8 @@ class CodecTest {
                                     new QueryCondition(Query.ALL, null)),
                             transaction(),
                             2,
-                            new TransactionStep(kind, attempt)));
+                            new TransactionStep(kind, attempt),
+                            0));
         }
         Stream.of(
                         new AppendResult.QueryConflict(P, 1, 40, new UUID(3, 4), "s", 5, "T"),
@@ -225,7 +227,7 @@ class CodecTest {
         all.put(
                 "appended",
                 new AppendResult.Appended(
-                        P, 1, 40, 41, List.of(new StreamVersions(S, 5, 6)), true));
+                        P, 1, 40, 41, List.of(new StreamVersions(S, 5, 6)), true, 0));
         all.put(
                 "version-conflict",
                 new AppendResult.VersionConflict(P, S, new Expectation.NoStream(), -1));

@@ -13,6 +13,7 @@ import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.engine.settings.Timings;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
@@ -44,6 +45,12 @@ class OutboxTest {
 
         @Override
         public void published(PartitionId partition, PartitionView state) {}
+
+        @Override
+        public void closed(ClosedTime closed) {}
+
+        @Override
+        public void saveCeiling(long time) {}
 
         @Override
         public void record(EngineEvent event) {}

@@ -3,6 +3,7 @@ package io.ridgeline.simulation.cluster;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.context.HybridClock;
 import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.lineage.SlotSet;
@@ -12,6 +13,7 @@ import io.ridgeline.engine.settings.MemoryShares;
 import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.Role;
@@ -391,7 +393,9 @@ public final class SimCluster {
                 settings,
                 bucket,
                 new NodePorts(node, incarnation),
-                random.split("shard", node.index() * 1_000 + node.generation()));
+                random.split("shard", node.index() * 1_000 + node.generation()),
+                new HybridClock(0, () -> 0, () -> 0),
+                0);
     }
 
     /// Kills a process.
@@ -467,6 +471,12 @@ public final class SimCluster {
 
     /// The ports through which the shard of a process acts.
     private final class NodePorts implements Ports {
+        @Override
+        public void closed(ClosedTime closed) {}
+
+        @Override
+        public void saveCeiling(long time) {}
+
         private final SimNode node;
         private final Incarnation incarnation;
         private final int generation;

@@ -4,6 +4,7 @@ import static io.ridgeline.simulation.TestEntries.PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.Expectation;
@@ -79,7 +80,8 @@ class CheckerTest {
                         List.of(),
                         QuorumInUse.UNKNOWN,
                         null,
-                        null),
+                        null,
+                        Protocol.VERSIONS.max()),
                 (_, at) -> prefixHashes[(int) at],
                 isDamaged);
     }
@@ -317,7 +319,8 @@ class CheckerTest {
                     sequence,
                     sequence,
                     List.of(new StreamVersions(STREAM, sequence, sequence)),
-                    duplicate);
+                    duplicate,
+                    0);
         }
 
         private void choose() {

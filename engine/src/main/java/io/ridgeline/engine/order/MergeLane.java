@@ -1,0 +1,267 @@
+package io.ridgeline.engine.order;
+
+import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.engine.query.HiddenEvents;
+import io.ridgeline.engine.state.ClosedTime;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Ordinals;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.support.Placeholders;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The place of a [LogMerge] in one partition, and the page that it has read ahead.
+///
+/// Events are compared by a *key*, which ascends in the direction of the merge.
+final class MergeLane {
+    /// Short reads should not fetch a large page of every partition. Pages double from this size.
+    static final int PAGE_BYTES_MIN = 4 << 10;
+
+    /// The key of a placeholder, which has no commit time and follows the event before it at once.
+    private static final long AT_ONCE = Long.MIN_VALUE;
+
+    private final PartitionId partition;
+    private final MergeSource source;
+    private final MergeRange range;
+    private final Progress progress;
+    private final BiPredicate<Transaction, Events> receiver;
+    private final BooleanSupplier onTrimmed;
+
+    /// The sequence of the next event.
+    private long next;
+
+    /// Whether [#next] is known to be within the range.
+    private boolean isPlaced;
+
+    private List<Entry> page = List.of();
+    private HiddenEvents hidden = HiddenEvents.NONE;
+    private int place;
+    private int pageBytes = PAGE_BYTES_MIN;
+    private long heldBytes;
+    private long key;
+    private @Nullable PartitionEnd end;
+
+    /// A closed time whose events have not all been passed. It is kept although later ones arrive,
+    /// which a replica that lags might never reach.
+    private @Nullable ClosedTime pending;
+
+    private long closed = -1;
+
+    /// The counters that all lanes of a merge share.
+    static final class Progress {
+        /// The ordinal of the last event that was passed; −1 before the first one.
+        long ordinal = -1;
+
+        long heldBytes;
+        long readBytes;
+    }
+
+    MergeLane(PartitionId partition, MergeSource source, MergeRange range, Progress progress) {
+        this.partition = partition;
+        this.source = source;
+        this.range = range;
+        this.progress = progress;
+        receiver = source::accept;
+        onTrimmed =
+                () -> {
+                    source.onGap();
+                    return true;
+                };
+        next = source.start();
+        isPlaced = range.isForward() && range.first() == 0;
+    }
+
+    PartitionId partition() {
+        return partition;
+    }
+
+    MergeSource source() {
+        return source;
+    }
+
+    /// {@return the key of the next event} Valid after [#fill] has found one, even without a page.
+    long key() {
+        return key;
+    }
+
+    boolean hasPage() {
+        return place < page.size();
+    }
+
+    /// {@return the end of the partition, if [#fill] has reached it; otherwise null}
+    @Nullable PartitionEnd end() {
+        return end;
+    }
+
+    /// Finds the next event.
+    ///
+    /// @return whether there is one now
+    boolean fill(int pageBytesMax) {
+        if (!hasPage() && !readPage(pageBytesMax)) {
+            return false;
+        }
+        Transaction transaction = page.get(place).transaction();
+        long sequence = Math.clamp(next, transaction.firstSequence(), transaction.lastSequence());
+        key = keyOf(transaction, (int) (sequence - transaction.firstSequence()));
+        return true;
+    }
+
+    private boolean readPage(int pageBytesMax) {
+        MergeSource.Extent extent = source.extent();
+        if (!isPlaced && isWithin(extent)) {
+            seek(extent);
+        }
+        if (isWithin(extent)) {
+            MergeSource.Page read = source.read(next, extent, Math.min(pageBytes, pageBytesMax));
+            pageBytes = Math.min(2 * pageBytes, pageBytesMax);
+            hold(read, extent);
+            if (hasPage()) {
+                return true;
+            }
+            pass(range.isForward() ? extent.lastSequence() : 0);
+        }
+        end = range.isForward() ? extent.end() : null;
+        return false;
+    }
+
+    private boolean isWithin(MergeSource.Extent extent) {
+        return range.isForward() ? next <= extent.lastSequence() : next >= 0;
+    }
+
+    private void seek(MergeSource.Extent extent) {
+        OrdinalSearch search = new OrdinalSearch(partition, source.reader(), extent.lastIndex());
+        if (range.isForward()) {
+            long before = search.lastUpTo(range.first() - 1, extent.lastSequence());
+            if (before >= next) {
+                pass(before);
+            }
+            // This replica may still get events from before the range.
+            isPlaced = before < extent.lastSequence();
+        } else {
+            next = Math.min(next, extent.lastSequence());
+            if (range.last() != Long.MAX_VALUE) {
+                next = search.lastUpTo(range.last(), next);
+            }
+            isPlaced = true;
+        }
+    }
+
+    private void hold(MergeSource.Page read, MergeSource.Extent extent) {
+        int count = 0;
+        for (Entry entry : read.transactions()) {
+            // Only trims follow the end of a partition.
+            if (entry.transaction().firstSequence() > extent.lastSequence()) {
+                break;
+            }
+            heldBytes += entry.lengthBytes();
+            count++;
+        }
+        page = read.transactions().subList(0, count);
+        hidden = read.hidden();
+        progress.heldBytes += heldBytes;
+        progress.readBytes += heldBytes;
+    }
+
+    /// Frees the page before its time. It is read again when its turn has come.
+    void evict() {
+        release();
+        pageBytes = PAGE_BYTES_MIN;
+    }
+
+    private void release() {
+        progress.heldBytes -= heldBytes;
+        heldBytes = 0;
+        page = List.of();
+        hidden = HiddenEvents.NONE;
+        place = 0;
+    }
+
+    /// Delivers the events of the page up to a key.
+    ///
+    /// @return false if the receiver has paused the merge
+    boolean deliverUpTo(long keyMax) {
+        while (hasPage()) {
+            Transaction transaction = page.get(place).transaction();
+            boolean isForward = range.isForward();
+            long first = transaction.firstSequence();
+            int count = transaction.eventCount();
+            Events events = transaction.events();
+            for (int at = Math.clamp(next - first, 0, count - 1), seen = -1;
+                    at >= 0 && at < count;
+                    at += isForward ? 1 : -1) {
+                long eventKey = keyOf(transaction, at);
+                if (eventKey > keyMax) {
+                    return true;
+                }
+                if (at < seen) {
+                    // Events can be iterated only forward.
+                    events = transaction.events();
+                    seen = -1;
+                }
+                for (; seen < at; seen++) {
+                    events.next();
+                }
+                if (!deliver(transaction, events, eventKey, at == (isForward ? count - 1 : 0))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private boolean deliver(Transaction transaction, Events event, long eventKey, boolean isLast) {
+        HiddenEvents ofPage = hidden;
+        if (isLast && ++place == page.size()) {
+            release();
+        }
+        if (eventKey != AT_ONCE) {
+            progress.ordinal = Ordinals.of(partition, transaction, event.place());
+        }
+        pass(event.sequence());
+        return ofPage.show(transaction, event, receiver, onTrimmed);
+    }
+
+    private void pass(long sequence) {
+        next = range.isForward() ? sequence + 1 : sequence - 1;
+        source.onPassed(sequence);
+    }
+
+    private long keyOf(Transaction transaction, int at) {
+        if (transaction.commitTime() == 0) {
+            if (Placeholders.isPlaceholder(transaction)) {
+                return AT_ONCE;
+            }
+            if (range.isForward() && !range.ordered() && range.last() == Long.MAX_VALUE) {
+                // Without the guarantee, the writers' times are the better guess.
+                Events events = transaction.events();
+                events.next();
+                return Math.clamp(events.createdMicros(), 0, Ordinals.TIME_MIN - 1);
+            }
+        }
+        long ordinal = Ordinals.of(partition, transaction, at);
+        return range.isForward() ? ordinal : -ordinal;
+    }
+
+    /// {@return a time that all events to come exceed; −1 if none is known} Call it after [#fill]
+    /// has found none.
+    long closed() {
+        takePending();
+        if (pending == null) {
+            pending = source.closed();
+            takePending();
+        }
+        return closed;
+    }
+
+    private void takePending() {
+        // The replica may not have all events of the closed time yet (O4).
+        if (pending != null && pending.lastSequence() < next) {
+            closed = Math.max(closed, pending.time());
+            pending = null;
+        }
+    }
+}
