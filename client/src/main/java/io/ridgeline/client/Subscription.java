@@ -141,6 +141,7 @@ public final class Subscription implements AutoCloseable {
                 yield true;
             }
             case PARTITION_ENDED -> onEnded(frame.getPartitionEnded());
+            case HEARTBEAT -> true;
             case EVENTS, FRAME_NOT_SET ->
                     throw new MalformedProtoException("a frame of an unknown kind, field " + field);
         };

@@ -106,7 +106,7 @@ public final class SubscriptionReader implements AutoCloseable {
                 caughtUp = frame.getCaughtUp().getPosition();
                 accept(caughtUp, frame);
             }
-            case PARTITION_ENDED, FRAME_NOT_SET ->
+            case PARTITION_ENDED, HEARTBEAT, FRAME_NOT_SET ->
                     throw new AssertionError("unexpected: " + frame + " to " + request);
         }
     }

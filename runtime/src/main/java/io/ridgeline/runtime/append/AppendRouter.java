@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.append;
 
+import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.state.Role;
@@ -12,10 +13,13 @@ import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoop;
+import io.ridgeline.runtime.time.SharedClock;
 import io.ridgeline.runtime.trace.TracedWrite;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Transaction;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -29,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// Routes appends to the shards of their partitions. Thread-safe.
 record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionControl admission) {
     private static final long RETRY_AFTER_MILLIS = 50;
+
+    /// The time by which a client may put the clock ahead of the wall clock.
+    private static final long LEAD_MAX = Ordinals.spanOf(TimeUnit.MINUTES.toMicros(1));
 
     /// {@return why a valid append cannot be submitted; null if it can}
     @Nullable Refusal check(ParsedAppend append, Transaction transaction, CallAccess access) {
@@ -52,7 +59,37 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
                     new AppendResult.PositionInvalid(table.ofKey(transaction.partitionKey()).id()),
                     context.addresses());
         }
-        return null;
+        return append.afterOrdinal() == 0 ? null : observe(append.afterOrdinal(), transaction);
+    }
+
+    /// Raises the clock to a time that the client has seen (O2). The engine passes it on with a
+    /// forwarded append.
+    ///
+    /// @return the refusal if that time is so far ahead that it would spoil the clock
+    private @Nullable Refusal observe(long ordinal, Transaction transaction) {
+        SharedClock clock = context.time().clock();
+        long now = clock.now();
+        if (ordinal <= now) {
+            return null;
+        }
+        if (ordinal <= clock.wall() + LEAD_MAX) {
+            clock.raise(ordinal);
+            return null;
+        }
+        String found =
+                "is at %s, but this node's clock at %s"
+                        .formatted(instantOf(ordinal), instantOf(now));
+        // The clocks of the other nodes arrive with their next heartbeats.
+        return ordinal <= now + LEAD_MAX
+                        || context.partitions().ofKey(transaction.partitionKey()).forwardTarget()
+                                == null
+                ? Refusal.of(ErrorCode.NOT_READY, "after_ordinal " + found + "; try again")
+                : Refusal.invalid(
+                        "after_ordinal", found + "; pass only ordinals of this cluster's events");
+    }
+
+    private static Instant instantOf(long ordinal) {
+        return Instant.ofEpochMilli(Ordinals.toMicros(ordinal) / 1_000);
     }
 
     /// The appends of one message, routed but not submitted yet.

@@ -6,6 +6,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.codec.MalformedDataException;
+import io.ridgeline.spi.event.Ordinals;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Encoding, version 1: u8 version; varint history, version and replicas; varint number of nodes,
 /// each a string name and a string zone; the names of the removed nodes; varint number of
 /// partitions, for each u32 partition, varint number of nodes, and each as varint index. In version
-/// 2, which is used from the first split or merge on, the [Lineage] follows.
+/// 2, which is used from the first split or merge on, the [Lineage] follows. Then, unless it is its
+/// rank by name, follows a byte with the number of each node, removed ones included, by name.
 ///
 /// @param history the history of the system partition in which the layout was written
 /// @param version 0 for the placement of the founding, which is never stored
@@ -35,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// @param placements the nodes of each partition, the preferred coordinator first. Those of a
 ///   parent follow from its children (E8)
 /// @param lineage the splits and merges
+/// @param numbers the number of each node in its commit times, see [NodeNumbers]
 public record ClusterLayout(
         int history,
         long version,
@@ -42,7 +45,8 @@ public record ClusterLayout(
         SortedMap<NodeId, String> zones,
         SortedSet<NodeId> removed,
         SortedMap<PartitionId, List<NodeId>> placements,
-        Lineage lineage) {
+        Lineage lineage,
+        SortedMap<NodeId, Integer> numbers) {
     /// The partition that stores the layouts. It belongs to bucket 0.
     public static final PartitionId SYSTEM = new PartitionId(Integer.MIN_VALUE);
 
@@ -59,6 +63,9 @@ public record ClusterLayout(
         SortedMap<PartitionId, List<NodeId>> copy = lineage.placeParents(placements);
         copy.replaceAll((_, nodes) -> List.copyOf(nodes));
         placements = Collections.unmodifiableSortedMap(copy);
+        numbers =
+                Collections.unmodifiableSortedMap(
+                        NodeNumbers.complete(numbers, zones.keySet(), removed));
     }
 
     /// {@return version 0, which all nodes derive from the record of the cluster}
@@ -72,7 +79,14 @@ public record ClusterLayout(
         FoundingFacts system = new FoundingFacts(facts.cluster(), 1, 1, count, facts.members());
         placements.put(SYSTEM, ReplicaPlacement.of(system).getFirst());
         return new ClusterLayout(
-                0, 0, facts.replicas(), zones, new TreeSet<>(), placements, Lineage.NONE);
+                0,
+                0,
+                facts.replicas(),
+                zones,
+                new TreeSet<>(),
+                placements,
+                Lineage.NONE,
+                new TreeMap<>());
     }
 
     /// {@return the number of replicas of the system partition} It is small, and needed to repair
@@ -102,7 +116,8 @@ public record ClusterLayout(
 
     /// {@return this layout with other placements}
     public ClusterLayout withPlacements(SortedMap<PartitionId, List<NodeId>> other) {
-        return new ClusterLayout(history, version, replicas, zones, removed, other, lineage);
+        return new ClusterLayout(
+                history, version, replicas, zones, removed, other, lineage, numbers);
     }
 
     /// {@return this layout with further children}
@@ -111,7 +126,7 @@ public record ClusterLayout(
     public ClusterLayout withChildren(Lineage longer, Map<PartitionId, List<NodeId>> children) {
         SortedMap<PartitionId, List<NodeId>> more = new TreeMap<>(placements);
         more.putAll(children);
-        return new ClusterLayout(history, version, replicas, zones, removed, more, longer);
+        return new ClusterLayout(history, version, replicas, zones, removed, more, longer, numbers);
     }
 
     /// {@return whether a partition has children, planned or not}
@@ -138,7 +153,8 @@ public record ClusterLayout(
                 zones,
                 removed,
                 placements,
-                lineage);
+                lineage,
+                numbers);
     }
 
     /// {@return the layout as bytes}
@@ -163,6 +179,9 @@ public record ClusterLayout(
         });
         if (!lineage.isEmpty()) {
             lineage.encode(out);
+        }
+        if (!numbers.equals(NodeNumbers.complete(Map.of(), nodes(), removed))) {
+            numbers.values().forEach(out::u8);
         }
         return out.finish();
     }
@@ -203,6 +222,12 @@ public record ClusterLayout(
         if (!placements.keySet().containsAll(lineage.partitions())) {
             throw new MalformedDataException("the partitions " + lineage + " are not all placed");
         }
-        return new ClusterLayout(history, version, replicas, zones, removed, placements, lineage);
+        SortedMap<NodeId, Integer> numbers =
+                NodeNumbers.complete(Map.of(), zones.keySet(), removed);
+        if (in.remaining() > 0) {
+            numbers.replaceAll((_, _) -> in.u8() % Ordinals.NODES_MAX);
+        }
+        return new ClusterLayout(
+                history, version, replicas, zones, removed, placements, lineage, numbers);
     }
 }

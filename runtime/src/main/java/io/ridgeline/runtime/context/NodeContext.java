@@ -5,6 +5,7 @@ import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.thread.NodeThreads;
+import io.ridgeline.runtime.time.NodeTime;
 import io.ridgeline.spi.NodeId;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ public final class NodeContext {
     private final Addresses addresses;
     private final NodeThreads threads = new NodeThreads();
     private final PeerMessages peerMessages = new PeerMessages();
+    private final NodeTime time;
     private volatile boolean stopping;
 
     /// @param partitions returns null until the node has opened its partitions
@@ -25,6 +27,7 @@ public final class NodeContext {
         this.self = self;
         this.partitions = partitions;
         this.addresses = addresses;
+        time = NodeTime.of(self, threads);
     }
 
     /// {@return the name of this node}
@@ -61,6 +64,11 @@ public final class NodeContext {
     /// {@return the messages to and from other nodes}
     public PeerMessages peerMessages() {
         return peerMessages;
+    }
+
+    /// {@return the clock, and the closed times for ordered readers}
+    public NodeTime time() {
+        return time;
     }
 
     /// {@return whether the node has begun to stop}

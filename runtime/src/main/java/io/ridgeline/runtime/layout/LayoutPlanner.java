@@ -163,7 +163,8 @@ record LayoutPlanner(
                 zones,
                 removed,
                 layout.placements(),
-                layout.lineage());
+                layout.lineage(),
+                layout.numbers());
     }
 
     private void requireInLayout(NodeId node) {

@@ -1,21 +1,23 @@
 package io.ridgeline.runtime.memory;
 
-/// The uses of memory that grow with the load. Each has a share in 16ths of the heap, or of the
+/// The uses of memory that grow with the load. Each has a share in 32nds of the heap, or of the
 /// direct memory, that an idle node leaves free.
 public enum MemoryUse {
     /// Appends that are not answered yet.
-    APPENDS(Kind.HEAP, 3),
+    APPENDS(Kind.HEAP, 6),
     /// Log entries for other replicas, and transactions that other nodes have forwarded.
-    REPLICATION(Kind.HEAP, 4),
+    REPLICATION(Kind.HEAP, 8),
     /// Messages from other nodes that wait for their bucket.
-    PEER_MESSAGES(Kind.HEAP, 2),
+    PEER_MESSAGES(Kind.HEAP, 4),
+    /// Pages that reads of several partitions keep between their steps.
+    READ_AHEAD(Kind.HEAP, 1),
     /// Requests that have not arrived completely.
-    REQUESTS(Kind.DIRECT, 4),
+    REQUESTS(Kind.DIRECT, 8),
     /// Responses that clients have not read yet.
-    RESPONSES(Kind.DIRECT, 6);
+    RESPONSES(Kind.DIRECT, 12);
 
     /// The denominator of the shares.
-    static final int PARTS = 16;
+    static final int PARTS = 32;
 
     private final Kind kind;
     private final int parts;

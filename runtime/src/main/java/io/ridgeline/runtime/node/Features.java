@@ -62,7 +62,9 @@ public record Features(
         UnreadResponses unread = new UnreadResponses(memory.share(MemoryUse.RESPONSES));
         RemoteNodes remotes = new RemoteNodes(RemoteSettings.of(config.faultTolerance()));
         ReadSettings settings = ReadSettings.of(config, Runtime.getRuntime().availableProcessors());
-        ReadService reads = new ReadService(context, settings, remotes, unread);
+        ReadService reads =
+                new ReadService(
+                        context, settings, remotes, unread, memory.share(MemoryUse.READ_AHEAD));
         MemoryShare appendMemory = memory.share(MemoryUse.APPENDS);
         SchemaRegistry schemas =
                 new SchemaRegistry(context, reads, config.schema().validation(), appendMemory);

@@ -25,6 +25,7 @@ import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.runtime.shard.ShardLoopListener;
 import io.ridgeline.runtime.thread.Threads;
+import io.ridgeline.runtime.time.NodeTime;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -192,12 +193,19 @@ final class NodeStartup {
                         .filter(_ -> recorded.isEmpty())
                         .map(newest -> adopt(newest, peers))
                         .orElse(saved == null ? ClusterLayout.founding(record) : saved);
+        NodeTime time = features.context().time();
+        time.clock().onLayout(layout);
+        time.ceiling().load(storage);
         List<ShardLoop> loops = new ArrayList<>();
         PartitionTable opened = openPartitions(self, record, layout, loops);
         ReplicaSurvey survey = new ReplicaSurvey(features.context(), loops, opened);
         dispatcher.attach(loops, opened);
         loops.forEach(ShardLoop::start);
         loops.forEach(ShardLoop::awaitStart);
+        time.waiters()
+                .attach(wanted ->
+                        loops.forEach(loop ->
+                                loop.submit((shard, now) -> shard.onCloseWanted(wanted, now))));
         RunningNode running =
                 new RunningNode(
                         self,
@@ -401,12 +409,21 @@ final class NodeStartup {
     private ShardLoop loop(LogBucket log, ShardSettings settings) {
         // Each run has its own seed, since jitter must differ between nodes.
         long seed = settings.self().hashCode() * 31L + settings.bucket() + System.nanoTime();
+        NodeTime time = features.context().time();
         return new ShardLoop(
                 settings.bucket(),
                 log,
                 transport,
                 features.memory().share(MemoryUse.REPLICATION),
                 listener,
-                ports -> new Shard(settings, log, ports, new SplittableRandom(seed)));
+                time,
+                ports ->
+                        new Shard(
+                                settings,
+                                log,
+                                ports,
+                                new SplittableRandom(seed),
+                                time.clock(),
+                                time.ceiling().saved()));
     }
 }

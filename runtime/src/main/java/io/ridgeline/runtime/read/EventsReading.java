@@ -2,14 +2,13 @@ package io.ridgeline.runtime.read;
 
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.ReadResponse;
-import io.ridgeline.engine.lineage.ParentsFirstOrder;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.runtime.call.StreamingCall.Step;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
+import io.ridgeline.runtime.read.merge.MergeContext;
+import io.ridgeline.runtime.read.merge.MergeStart;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
-import io.ridgeline.runtime.read.position.LocalPartitions;
-import io.ridgeline.runtime.read.position.PartitionEnds;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.read.position.ReadIndexes;
 import io.ridgeline.runtime.read.position.ReadRefusals;
@@ -21,7 +20,6 @@ import io.ridgeline.spi.event.Transaction;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class EventsReading implements Reading {
     private static final int READ_RESPONSE_EVENTS = 1;
 
-    private final LocalPartitions partitions;
+    private final MergeContext merges;
     private final Supplier<ReadPlan> planner;
     private final ReadContext context;
     private final CallReadIndexes readIndexes;
@@ -43,8 +41,8 @@ final class EventsReading implements Reading {
     /// Whether the read indexes are known, and the first parts are active.
     private boolean hasBegun;
 
-    /// Null unless the read reports the ends of partitions.
-    private @Nullable ParentsFirstOrder order;
+    /// Null unless the read has several partitions, and has begun.
+    private @Nullable MergedRead merged;
 
     /// The last cursor that was used.
     private @Nullable PartitionCursor cursor;
@@ -55,10 +53,10 @@ final class EventsReading implements Reading {
     /// @param planner makes a plan with the partitions that exist at that time
     EventsReading(
             ReadIndexes readIndexes,
-            LocalPartitions partitions,
+            MergeContext merges,
             Supplier<ReadPlan> planner,
             ReadContext context) {
-        this.partitions = partitions;
+        this.merges = merges;
         this.planner = planner;
         this.context = context;
         this.readIndexes = new CallReadIndexes(readIndexes, context.wake());
@@ -95,6 +93,9 @@ final class EventsReading implements Reading {
             }
             begin(reading);
         }
+        if (merged != null) {
+            return merged.step(output);
+        }
         while (!active.isEmpty() && left > 0) {
             ReadPlan.Part part = active.remove();
             if (readPage(reading, part, output)) {
@@ -102,8 +103,6 @@ final class EventsReading implements Reading {
                 return Step.MORE;
             } else if (!part.following().isEmpty()) {
                 active.add(part.rest());
-            } else if (order != null) {
-                onFinished(reading, order, part.partition(), output);
             }
         }
         PartitionPosition searched =
@@ -142,22 +141,24 @@ final class EventsReading implements Reading {
 
     private void begin(ReadPlan reading) {
         hasBegun = true;
-        if (reading.scope() == ReadPlan.Scope.SOME || reading.scope() == ReadPlan.Scope.ALL) {
-            order =
-                    new ParentsFirstOrder(
-                            reading.partitions().stream().map(Partition::id).toList(), false);
-            activateReady(reading, order);
-        } else {
+        MergeStart start = reading.merge();
+        if (start == null) {
             active.addAll(reading.parts());
+        } else {
+            merged = new MergedRead(merges, reading, start, readIndexes, context);
         }
     }
 
-    private void activateReady(ReadPlan reading, ParentsFirstOrder order) {
-        Set<PartitionId> ready =
-                Set.copyOf(order.takeReady(partitions.table().lineage(), _ -> true));
-        reading.parts().stream()
-                .filter(part -> ready.contains(part.partition().id()))
-                .forEach(active::add);
+    @Override
+    public String checkpoint() {
+        return merged == null ? "" : merged.checkpoint();
+    }
+
+    @Override
+    public void release() {
+        if (merged != null) {
+            merged.close();
+        }
     }
 
     /// {@return whether anything was left to read}
@@ -180,20 +181,6 @@ final class EventsReading implements Reading {
             CallReadIndexes.readable(current.partition());
         }
         return any;
-    }
-
-    private void onFinished(
-            ReadPlan reading, ParentsFirstOrder order, Partition partition, ReadOutput output) {
-        PartitionEnd end = readIndexes.of(partition).end();
-        if (end != null) {
-            CallReadIndexes.readable(partition);
-            output.send(
-                    ReadResponse.newBuilder()
-                            .setEnded(PartitionEnds.toMessage(partition.id(), end))
-                            .build());
-            order.onFinished(partition.id(), end);
-            activateReady(reading, order);
-        }
     }
 
     private boolean accept(

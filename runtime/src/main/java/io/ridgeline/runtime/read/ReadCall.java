@@ -2,6 +2,7 @@ package io.ridgeline.runtime.read;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.ServerCall;
+import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.StreamingCall;
 import io.ridgeline.runtime.call.ThreadLocalOutput;
@@ -11,6 +12,8 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.storage.StorageException;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -59,7 +62,14 @@ final class ReadCall<Q> extends StreamingCall<Q> implements ReadOutput {
             throw new RefusedException(Refusal.missingRequest());
         }
         out = ThreadLocalOutput.take();
-        Step next = current.step(this);
+        Step next;
+        try {
+            next = current.step(this);
+        } catch (RefusedException | StorageException e) {
+            // The caller gets the events before the one that cannot be read.
+            flushEvents();
+            throw e;
+        }
         if (out.length() > 0
                 || (next == Step.MORE
                         && showsProgress
@@ -69,8 +79,27 @@ final class ReadCall<Q> extends StreamingCall<Q> implements ReadOutput {
         return next;
     }
 
+    @Override
+    protected void release() {
+        Reading current = reading;
+        if (current != null) {
+            current.release();
+        }
+    }
+
+    private void flushEvents() {
+        if (out.length() > 0) {
+            flush();
+        }
+    }
+
+    private String checkpoint() {
+        return Objects.requireNonNull(reading).checkpoint();
+    }
+
     private void flush() {
         sentNanos = System.nanoTime();
+        out.text(ReadResponse.OPAQUE_CHECKPOINT_FIELD_NUMBER, checkpoint());
         responses.send(out.toMessage());
         out.clear();
     }
@@ -100,9 +129,12 @@ final class ReadCall<Q> extends StreamingCall<Q> implements ReadOutput {
 
     @Override
     public void send(MessageLite response) {
-        if (out.length() > 0) {
-            flush();
-        }
-        responses.send(EncodedMessage.of(response.toByteArray()));
+        flushEvents();
+        String checkpoint = checkpoint();
+        MessageLite whole =
+                response instanceof ReadResponse read && !checkpoint.isEmpty()
+                        ? read.toBuilder().setOpaqueCheckpoint(checkpoint).build()
+                        : response;
+        responses.send(EncodedMessage.of(whole.toByteArray()));
     }
 }

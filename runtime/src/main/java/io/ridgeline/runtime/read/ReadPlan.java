@@ -2,18 +2,26 @@ package io.ridgeline.runtime.read;
 
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
+import io.ridgeline.runtime.read.merge.MergeStart;
 import io.ridgeline.runtime.shard.Partition;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The partitions and streams that a read call reads.
 ///
 /// @param scope tells what the end of a partition means for the read
-/// @param parts ascending; they are read in turn, page by page, but children after their parents
+/// @param parts ascending; only a merge has more than one
 /// @param limit the maximum number of events; [Long#MAX_VALUE] for no limit
 /// @param latest whether the read is linearizable
 /// @param filter selects the events to return
+/// @param merge null unless the parts are merged
 public record ReadPlan(
-        Scope scope, List<Part> parts, long limit, boolean latest, EventFilter filter) {
+        Scope scope,
+        List<Part> parts,
+        long limit,
+        boolean latest,
+        EventFilter filter,
+        @Nullable MergeStart merge) {
     /// The kinds of reads.
     public enum Scope {
         /// A stream or a key, in all partitions that have had it.

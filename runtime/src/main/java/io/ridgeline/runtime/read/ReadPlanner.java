@@ -9,6 +9,7 @@ import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
+import io.ridgeline.runtime.read.merge.MergeStart;
 import io.ridgeline.runtime.read.position.KeyPartitions;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.Positions;
@@ -136,7 +137,7 @@ public final class ReadPlanner {
         EventFilter events = EventFilter.of(filter);
         part.cursor().narrowTo(events);
         return new ReadPlan(
-                scope, List.of(part), limit, consistency == Consistency.LINEARIZABLE, events);
+                scope, List.of(part), limit, consistency == Consistency.LINEARIZABLE, events, null);
     }
 
     private static void requireForward(Direction direction, boolean hasNumber, String number) {
@@ -149,28 +150,47 @@ public final class ReadPlanner {
 
     ReadPlan plan(ReadAllRequest request) {
         Collection<Partition> selected = partitions.localPartitions(request.getPartitionsList());
-        SortedMap<PartitionId, Long> after =
-                positions.sequences("after", request.getAfter(), selected);
+        MergeStart start =
+                MergeStart.of(
+                        new MergeStart.Request(
+                                "",
+                                request.getAfter(),
+                                request.getStart(),
+                                direction(request.getDirection()),
+                                request.getOrdered()),
+                        selected,
+                        positions);
         SortedMap<PartitionId, Long> visible =
                 isSession(request.getConsistency())
                         ? positions.sequences("visible", request.getVisible(), selected)
                         : new TreeMap<>();
+        EventFilter filter = EventFilter.of(request.getFilter());
         List<ReadPlan.Part> parts = new ArrayList<>();
         for (Partition partition : selected) {
-            long start = after.getOrDefault(partition.id(), -1L);
             parts.add(
                     new ReadPlan.Part(
-                            PartitionCursor.after(partition, null, start),
-                            Math.max(start, visible.getOrDefault(partition.id(), -1L))));
+                            cursor(partition, start, filter),
+                            Math.max(
+                                    start.sequenceOf(partition),
+                                    visible.getOrDefault(partition.id(), -1L))));
         }
-        EventFilter filter = EventFilter.of(request.getFilter());
-        parts.forEach(part -> part.cursor().narrowTo(filter));
         return new ReadPlan(
                 ReadPlan.Scope.of(request.getPartitionsList()),
                 parts,
                 limit(request.hasLimit(), request.getLimit()),
                 request.getConsistency() == Consistency.LINEARIZABLE,
-                filter);
+                filter,
+                start);
+    }
+
+    /// {@return the cursor with which a merge begins in a partition}
+    static PartitionCursor cursor(Partition partition, MergeStart start, EventFilter filter) {
+        PartitionCursor cursor =
+                start.range().isForward()
+                        ? PartitionCursor.after(partition, null, start.sequenceOf(partition))
+                        : new PartitionCursor(partition, null, Direction.BACKWARD, Long.MAX_VALUE);
+        cursor.narrowTo(filter);
+        return cursor;
     }
 
     /// {@return the lowest sequence that the read must be able to see; -1 for none}

@@ -14,7 +14,10 @@ import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.BlockingCalls;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.read.listing.StreamListing;
+import io.ridgeline.runtime.read.merge.MergeBuffers;
+import io.ridgeline.runtime.read.merge.MergeContext;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndexes;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -33,6 +36,7 @@ public final class ReadService {
     private final ReadSettings settings;
     private final LocalPartitions partitions;
     private final ReadPlanner planner;
+    private final MergeContext merges;
     private final ReadIndexes readIndexes;
     private final UnreadResponses unreadResponses;
     private final Executor executor;
@@ -41,16 +45,21 @@ public final class ReadService {
 
     /// @param remoteNodes the coordinators that are asked for read indexes
     /// @param unreadResponses shared by all calls of the node
+    /// @param readAhead the memory for the pages that all merges keep
     public ReadService(
             NodeContext node,
             ReadSettings settings,
             RemoteNodes remoteNodes,
-            UnreadResponses unreadResponses) {
+            UnreadResponses unreadResponses,
+            MemoryShare readAhead) {
         this.node = node;
         this.settings = settings;
         this.unreadResponses = unreadResponses;
         partitions = new LocalPartitions(node);
         planner = new ReadPlanner(partitions);
+        merges =
+                new MergeContext(
+                        partitions, node.time(), new MergeBuffers(readAhead), settings.pageBytes());
         readIndexes =
                 new ReadIndexes(
                         remoteNodes, ReadIndexes::submit, node.addresses(), settings.timeout());
@@ -158,7 +167,7 @@ public final class ReadService {
     }
 
     private Reading events(Supplier<ReadPlan> plan, ReadContext context) {
-        return new EventsReading(readIndexes, partitions, plan, context);
+        return new EventsReading(readIndexes, merges, plan, context);
     }
 
     private Reading eventReading(GetEventRequest request, ReadContext context) {
@@ -199,6 +208,11 @@ public final class ReadService {
     /// {@return the partitions that can be read}
     public LocalPartitions partitions() {
         return partitions;
+    }
+
+    /// {@return the parts that all reads of several partitions share}
+    public MergeContext merges() {
+        return merges;
     }
 
     /// {@return the source of the positions up to which reads see partitions}

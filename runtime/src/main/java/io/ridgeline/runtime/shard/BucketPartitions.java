@@ -3,6 +3,7 @@ package io.ridgeline.runtime.shard;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.cluster.ClusterLayout;
@@ -33,6 +34,7 @@ final class BucketPartitions {
 
     private BiConsumer<Partition, Lineage> childListener = (_, _) -> {};
     private @Nullable ClusterLayout layout;
+    private boolean hasClosed;
 
     /// The version of the layout for the shard. It rises even if a recovery has lost versions.
     private long layoutVersion;
@@ -86,6 +88,18 @@ final class BucketPartitions {
             partition.publish(state);
             published.add(partition);
         }
+    }
+
+    void onClosed(ClosedTime closed) {
+        Partition partition = partitions.get(closed.partition());
+        hasClosed |= partition != null && partition.onClosed(closed);
+    }
+
+    /// {@return whether a later time was closed since the last call}
+    boolean takeHasClosed() {
+        boolean had = hasClosed;
+        hasClosed = false;
+        return had;
     }
 
     void onEvent(EngineEvent event) {

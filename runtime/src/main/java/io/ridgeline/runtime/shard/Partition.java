@@ -2,6 +2,7 @@ package io.ridgeline.runtime.shard;
 
 import io.ridgeline.engine.lineage.SlotSet;
 import io.ridgeline.engine.request.KeyLock;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.QuorumInUse;
 import io.ridgeline.engine.state.Role;
@@ -63,7 +64,10 @@ public final class Partition {
                     List.of(),
                     QuorumInUse.UNKNOWN,
                     null,
-                    null);
+                    null,
+                    0);
+
+    private volatile @Nullable ClosedTime closed;
 
     Partition(PartitionId id, ShardLoop loop, List<NodeId> replicas, @Nullable LogReader reader) {
         this(List.of(), id, null, loop);
@@ -192,6 +196,12 @@ public final class Partition {
         return published;
     }
 
+    /// {@return the latest closed time that this node has heard of; null if there is none} The
+    /// events up to its position may not be published yet.
+    public @Nullable ClosedTime closed() {
+        return closed;
+    }
+
     /// {@return the node to which the engine will forward requests; null if unknown}
     public @Nullable NodeId forwardTarget() {
         NodeId coordinator = published.coordinator();
@@ -211,6 +221,16 @@ public final class Partition {
 
     void onLockOverdue(KeyLock lock) {
         lockResolver.accept(lock);
+    }
+
+    /// {@return whether it is later than the one before}
+    boolean onClosed(ClosedTime next) {
+        ClosedTime before = closed;
+        if (before != null && !next.isLaterThan(before)) {
+            return false;
+        }
+        closed = next;
+        return true;
     }
 
     void onBegun() {

@@ -5,11 +5,13 @@ import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.request.KeyLock;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.thread.Threads;
+import io.ridgeline.runtime.time.NodeTime;
 import io.ridgeline.runtime.trace.PhaseTimes;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -27,6 +29,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +60,11 @@ public final class ShardLoop implements Ports {
     private final Transport transport;
     private final ShardLoopListener listener;
     private final MemoryShare replicationMemory;
+    private final NodeTime time;
+
+    /// One instance, so that repeated requests leave one listener.
+    private final LongConsumer ceilingListener = this::onCeilingSaved;
+
     private final Mailbox mailbox = new Mailbox();
     private final Shard shard;
     private final BucketPartitions partitions;
@@ -99,7 +107,9 @@ public final class ShardLoop implements Ports {
             Transport transport,
             MemoryShare replicationMemory,
             ShardLoopListener listener,
+            NodeTime time,
             Function<Ports, Shard> makeShard) {
+        this.time = time;
         this.bucketNumber = bucketNumber;
         this.bucket = bucket;
         this.transport = transport;
@@ -133,6 +143,7 @@ public final class ShardLoop implements Ports {
 
     /// Passes a layout to the shard, and updates the routing hints. Repeating it keeps them fresh.
     public void place(ClusterLayout newest) {
+        time.clock().onLayout(newest);
         submit((_, now) -> partitions.place(newest, shard, now));
     }
 
@@ -398,6 +409,9 @@ public final class ShardLoop implements Ports {
             bytesInUse = used;
         }
         partitions.finishTurn(shard, storageFailed);
+        if (partitions.takeHasClosed()) {
+            time.waiters().onClosed();
+        }
         runAll(answers);
         runAll(afterTurn);
         traces.afterTurn(turnTimes, writes && !storageFailed);
@@ -506,6 +520,20 @@ public final class ShardLoop implements Ports {
     @Override
     public void published(PartitionId id, PartitionView state) {
         partitions.onPublished(id, state);
+    }
+
+    @Override
+    public void closed(ClosedTime closed) {
+        partitions.onClosed(closed);
+    }
+
+    @Override
+    public void saveCeiling(long wanted) {
+        time.ceiling().raise(wanted, ceilingListener);
+    }
+
+    private void onCeilingSaved(long saved) {
+        submit((running, now) -> running.onCeilingSaved(saved, now));
     }
 
     @Override

@@ -10,6 +10,8 @@ import io.ridgeline.runtime.read.ReadPlan;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSettings;
 import io.ridgeline.runtime.read.cursor.EventFilter;
+import io.ridgeline.runtime.read.merge.MergeContext;
+import io.ridgeline.runtime.read.merge.MergeStart;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.KeyPartitions;
 import io.ridgeline.runtime.read.position.LocalPartitions;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class SubscribeCall extends StreamingCall<SubscribeRequest> {
     private final LocalPartitions partitions;
     private final ReadSettings settings;
+    private final MergeContext merges;
     private final Subscriptions subscriptions;
     private final CallReadIndexes readIndexes;
     private final CallAccess access = CallAccess.current();
@@ -42,8 +45,8 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> {
 
     private @Nullable Started started;
 
-    /// The index of the partition to read next.
-    private int nextPartition;
+    /// Null unless the subscription has several partitions.
+    private @Nullable MergedSubscription merged;
 
     private record Started(
             SubscriptionPlan plan, SubscriptionFrames frames, SubscriberProgress progress) {}
@@ -56,6 +59,7 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> {
         super(call, reads.executor(), unreadResponses);
         this.partitions = reads.partitions();
         this.settings = reads.settings();
+        this.merges = reads.merges();
         this.subscriptions = subscriptions;
         this.readIndexes = new CallReadIndexes(reads.readIndexes(), this::wake);
         // A second message, which the method does not allow, must be noticed.
@@ -85,6 +89,9 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> {
         if (started != null) {
             subscriptions.unregister(this, started.plan());
         }
+        if (merged != null) {
+            merged.close();
+        }
     }
 
     @Override
@@ -97,18 +104,30 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> {
         if (current == null) {
             return Step.WAIT;
         }
-        advance(current);
-        boolean any = readPage(current);
-        any |= advance(current);
+        boolean any = merged == null ? readAlone(current) : merged.step();
         if (checkpointDue) {
             checkpointDue = false;
-            current.frames().sendCheckpoint();
+            current.frames().onCheckpointInterval();
         }
         current.frames().sendCaughtUpOnce();
         if (current.plan().isDone()) {
             return Step.DONE;
         }
         return any ? Step.MORE : Step.WAIT;
+    }
+
+    /// Reads a page of a stream, a key or a partition.
+    ///
+    /// @return whether there may be more
+    private boolean readAlone(Started current) {
+        advance(current);
+        List<SubscribedPartition> active = current.plan().active();
+        boolean any = false;
+        if (!active.isEmpty() && active.getFirst().mayHaveNewEvents()) {
+            any = active.getFirst().sendPage(current.frames());
+            current.progress().onSent(active.getFirst());
+        }
+        return advance(current) || any;
     }
 
     /// Moves on from the partitions that were read to their end.
@@ -146,14 +165,21 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> {
                         received, access, newPlan.partitions(), responses::isBlocked);
         SubscriptionFrames frames =
                 new SubscriptionFrames(
-                        responses,
-                        newPlan,
-                        access,
-                        filter,
-                        settings.pageBytes(),
-                        received.getCheckpointEvents());
+                        responses, newPlan, access, filter, settings.pageBytes(), received);
         started = new Started(newPlan, frames, progress);
         subscriptions.register(this, newPlan, progress);
+        MergeStart start = newPlan.merge();
+        if (start != null) {
+            merged =
+                    new MergedSubscription(
+                            merges,
+                            start,
+                            newPlan,
+                            frames,
+                            progress,
+                            child -> subscriptions.watch(this, child),
+                            this::wake);
+        }
         return started;
     }
 
@@ -202,24 +228,5 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> {
                 ? ReadRefusals.beyondEnd(
                         subscribed.partition().id(), subscribed.readSequence(), end.lastSequence())
                 : null;
-    }
-
-    /// Reads a page from the next partition that has events, in turn.
-    private boolean readPage(Started current) {
-        List<SubscribedPartition> all = current.plan().active();
-        for (int tried = 0; tried < all.size(); tried++) {
-            int index = (nextPartition + tried) % all.size();
-            SubscribedPartition partition = all.get(index);
-            if (!partition.mayHaveNewEvents()) {
-                continue;
-            }
-            boolean any = partition.sendPage(current.frames());
-            current.progress().onSent(partition);
-            if (any) {
-                nextPartition = (index + 1) % all.size();
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -176,6 +176,15 @@ final class SubscribedPartition {
         return true;
     }
 
+    /// Notes that a merge has passed all events up to a sequence.
+    ///
+    /// @return the number of events since the last call
+    long onPassed(long sequence) {
+        long events = sequence - readSequence;
+        readSequence = sequence;
+        return events;
+    }
+
     /// {@return whether all events from before the subscription have been read}
     boolean isCaughtUp() {
         return readSequence >= historySequence;

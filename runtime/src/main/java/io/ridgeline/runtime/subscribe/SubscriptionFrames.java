@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.subscribe;
 
 import io.ridgeline.api.v1.SubscribeFrame;
+import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.ResponseStream;
 import io.ridgeline.runtime.call.ThreadLocalOutput;
@@ -9,9 +10,11 @@ import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.cursor.EventWriter;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
+import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// Sends the frames of a subscription: pages of events, checkpoints and notices. For one thread at
 /// a time.
@@ -28,18 +31,26 @@ final class SubscriptionFrames {
     private final long checkpointEvents;
     private long eventsSinceCheckpoint;
     private boolean caughtUpSent;
+    private boolean sendsHeartbeats;
+
+    /// Whether a frame was sent since the last checkpoint interval began.
+    private boolean hasSent;
+
+    private List<PartitionId> stalled = List.of();
+    private Supplier<String> opaqueCheckpoint = () -> "";
 
     /// The output buffer of the thread that runs the current step.
     private ProtoOutput out = new ProtoOutput(0);
 
-    /// @param checkpointEvents as in the request
     SubscriptionFrames(
             ResponseStream responses,
             SubscriptionPlan plan,
             CallAccess access,
             EventFilter filter,
             int pageBytes,
-            int checkpointEvents) {
+            SubscribeRequest request) {
+        int checkpointEvents = request.getCheckpointEvents();
+        sendsHeartbeats = request.getHeartbeats();
         this.responses = responses;
         this.plan = plan;
         this.access = access;
@@ -53,6 +64,39 @@ final class SubscriptionFrames {
 
     EventFilter filter() {
         return filter;
+    }
+
+    /// Adds an opaque checkpoint to every frame, and sends the first one.
+    void beginOrdered(Supplier<String> checkpoints) {
+        opaqueCheckpoint = checkpoints;
+        sendsHeartbeats = true;
+        sendHeartbeat();
+    }
+
+    /// Sets the partitions that heartbeats name.
+    void setStalled(List<PartitionId> partitions) {
+        stalled = partitions;
+    }
+
+    /// Sends a checkpoint if there is progress to report, or else a heartbeat after an interval
+    /// without frames.
+    void onCheckpointInterval() {
+        sendCheckpoint();
+        if (sendsHeartbeats && !hasSent) {
+            sendHeartbeat();
+        }
+        hasSent = false;
+    }
+
+    void sendHeartbeat() {
+        send(
+                SubscribeFrame.newBuilder()
+                        .setHeartbeat(
+                                SubscribeFrame.Heartbeat.newBuilder()
+                                        .addAllStalledPartitions(
+                                                stalled.stream()
+                                                        .map(PartitionId::value)
+                                                        .toList())));
     }
 
     /// Begins a page, which [#sendEvents] ends on the same thread.
@@ -82,7 +126,7 @@ final class SubscriptionFrames {
             // Its client stops at the end.
             sendCaughtUpOnce();
         }
-        ends.forEach(end -> send(SubscribeFrame.newBuilder().setPartitionEnded(end).build()));
+        ends.forEach(end -> send(SubscribeFrame.newBuilder().setPartitionEnded(end)));
     }
 
     void sendCaughtUpOnce() {
@@ -94,7 +138,7 @@ final class SubscriptionFrames {
                             .setAfterGap(plan.isAfterGap())
                             .setPosition(plan.reportPosition())
                             .build();
-            send(SubscribeFrame.newBuilder().setCaughtUp(caughtUp).build());
+            send(SubscribeFrame.newBuilder().setCaughtUp(caughtUp));
         }
     }
 
@@ -110,12 +154,14 @@ final class SubscriptionFrames {
     void sendEvents() {
         if (out.length() > 0) {
             out.wrap(FRAME_EVENTS);
+            out.text(SubscribeFrame.OPAQUE_CHECKPOINT_FIELD_NUMBER, opaqueCheckpoint.get());
+            hasSent = true;
             responses.send(out.toMessage());
             out.clear();
         }
     }
 
-    void sendCheckpoint() {
+    private void sendCheckpoint() {
         eventsSinceCheckpoint = 0;
         if (plan.hasUnreportedProgress()) {
             SubscribeFrame.Checkpoint checkpoint =
@@ -123,11 +169,14 @@ final class SubscriptionFrames {
                             .setAfterGap(plan.isAfterGap())
                             .setPosition(plan.reportPosition())
                             .build();
-            send(SubscribeFrame.newBuilder().setCheckpoint(checkpoint).build());
+            send(SubscribeFrame.newBuilder().setCheckpoint(checkpoint));
         }
     }
 
-    private void send(SubscribeFrame frame) {
-        responses.send(EncodedMessage.of(frame.toByteArray()));
+    private void send(SubscribeFrame.Builder frame) {
+        hasSent = true;
+        responses.send(
+                EncodedMessage.of(
+                        frame.setOpaqueCheckpoint(opaqueCheckpoint.get()).build().toByteArray()));
     }
 }

@@ -2,23 +2,24 @@ package io.ridgeline.runtime.subscribe;
 
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.SubscribeFrame.PartitionEnded;
-import io.ridgeline.engine.lineage.ParentsFirstOrder;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.runtime.read.ReadPlan;
+import io.ridgeline.runtime.read.merge.MergeStart;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.PartitionEnds;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.wire.Uuids;
-import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Slots;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The partitions that a subscription reads, with its progress in each. It moves on from parents to
 /// their children (E11). For one thread at a time, unless noted.
@@ -26,8 +27,11 @@ final class SubscriptionPlan {
     private final PartitionTable table;
     private final LocalPartitions local;
     private final ReadPlan.Scope scope;
-    private final ParentsFirstOrder order;
+    private final @Nullable MergeStart merge;
     private final List<SubscribedPartition> partitions;
+
+    /// The partitions that the merge has not begun.
+    private final Map<Partition, SubscribedPartition> waiting = new HashMap<>();
 
     /// The partitions that are being read.
     private final List<SubscribedPartition> active = new ArrayList<>();
@@ -37,15 +41,22 @@ final class SubscriptionPlan {
     private final List<SubscribedPartition> finished = new ArrayList<>();
 
     /// @param first the partitions at the start; of a key, only the one to begin with
-    SubscriptionPlan(LocalPartitions local, ReadPlan.Scope scope, List<SubscribedPartition> first) {
+    /// @param merge null unless they are merged
+    SubscriptionPlan(
+            LocalPartitions local,
+            ReadPlan.Scope scope,
+            List<SubscribedPartition> first,
+            @Nullable MergeStart merge) {
         this.table = local.table();
         this.local = local;
         this.scope = scope;
         this.partitions = new CopyOnWriteArrayList<>(first);
-        this.order =
-                new ParentsFirstOrder(
-                        first.stream().map(each -> each.partition().id()).toList(),
-                        scope == ReadPlan.Scope.ALL);
+        this.merge = merge;
+        if (merge == null) {
+            active.addAll(first);
+        } else {
+            first.forEach(each -> waiting.put(each.partition(), each));
+        }
     }
 
     ReadPlan.Scope scope() {
@@ -63,38 +74,52 @@ final class SubscriptionPlan {
         return active;
     }
 
-    /// Finishes the partitions that were read to their end, and begins those that may follow.
+    /// {@return the start of the merge; null unless the subscription has several partitions}
+    @Nullable MergeStart merge() {
+        return merge;
+    }
+
+    /// Finishes the only active partition if it was read to its end, and begins the next one of a
+    /// key.
     ///
-    /// @param onAdded gets each child that was not among the partitions so far
+    /// @param onAdded gets each child
     /// @return the ends that the subscriber must be told
     List<PartitionEnded> advance(Consumer<SubscribedPartition> onAdded) {
-        List<PartitionEnded> ends = new ArrayList<>(0);
-        do {
-            for (PartitionId ready : order.takeReady(table.lineage(), this::hasBegun)) {
-                active.add(
-                        partitions.stream()
-                                .filter(each -> each.partition().id().equals(ready))
-                                .findFirst()
-                                .orElseGet(() ->
-                                        add(
-                                                SubscribedPartition.after(
-                                                        local.requireReadable(
-                                                                Objects.requireNonNull(
-                                                                        table.get(ready))),
-                                                        null,
-                                                        -1),
-                                                onAdded)));
-            }
+        while (true) {
             if (scope == ReadPlan.Scope.KEY && active.isEmpty()) {
                 followKey(onAdded);
             }
-        } while (finishOne(ends));
-        return scope == ReadPlan.Scope.KEY ? List.of() : ends;
+            PartitionEnd end = active.isEmpty() ? null : active.getFirst().reachedEnd();
+            if (end == null) {
+                return List.of();
+            }
+            PartitionEnded ended = finish(active.getFirst(), end);
+            if (scope != ReadPlan.Scope.KEY) {
+                return List.of(ended);
+            }
+        }
     }
 
-    private boolean hasBegun(PartitionId id) {
-        Partition partition = table.get(id);
-        return partition != null && partition.hasBegun();
+    /// Begins a partition whose turn has come in the merge.
+    ///
+    /// @param onAdded gets it if it is a child that was not among the partitions so far
+    SubscribedPartition begin(Partition partition, Consumer<SubscribedPartition> onAdded) {
+        SubscribedPartition begun = waiting.remove(partition);
+        if (begun == null) {
+            begun =
+                    add(
+                            SubscribedPartition.after(local.requireReadable(partition), null, -1),
+                            onAdded);
+        }
+        active.add(begun);
+        return begun;
+    }
+
+    /// Finishes a partition that was read to its end.
+    PartitionEnded finish(SubscribedPartition partition, PartitionEnd end) {
+        active.remove(partition);
+        finished.add(partition);
+        return PartitionEnds.toMessage(partition.partition().id(), end);
     }
 
     private void followKey(Consumer<SubscribedPartition> onAdded) {
@@ -113,24 +138,10 @@ final class SubscriptionPlan {
         return child;
     }
 
-    /// {@return whether a partition was finished}
-    private boolean finishOne(List<PartitionEnded> ends) {
-        for (int i = 0; i < active.size(); i++) {
-            SubscribedPartition each = active.get(i);
-            PartitionEnd end = each.reachedEnd();
-            if (end != null) {
-                finished.add(active.remove(i));
-                order.onFinished(each.partition().id(), end);
-                ends.add(PartitionEnds.toMessage(each.partition().id(), end));
-                return true;
-            }
-        }
-        return false;
-    }
-
     /// {@return whether the subscription has named its partitions, and all of them are finished}
     boolean isDone() {
-        return scope != ReadPlan.Scope.KEY && order.isDone();
+        return (scope == ReadPlan.Scope.PARTITION || scope == ReadPlan.Scope.SOME)
+                && finished.size() == partitions.size();
     }
 
     /// {@return whether all events from before the subscription have been read}

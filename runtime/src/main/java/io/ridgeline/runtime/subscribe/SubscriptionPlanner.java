@@ -4,6 +4,7 @@ import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.runtime.read.ReadPlan;
 import io.ridgeline.runtime.read.ReadPlanner;
+import io.ridgeline.runtime.read.merge.MergeStart;
 import io.ridgeline.runtime.read.position.KeyPartitions;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.Positions;
@@ -13,11 +14,13 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.QueryParser;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Search;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Turns a request into the partitions to subscribe to, and the start in each. Throws
 /// [RefusedException] for requests that this node cannot serve.
@@ -39,23 +42,32 @@ final class SubscriptionPlanner {
                     plan(
                             ReadPlan.Scope.KEY,
                             List.of(subscribed(request.getKey(), request.getFilter())));
-            case ALL ->
-                    plan(
-                            ReadPlan.Scope.of(request.getAll().getPartitionsList()),
-                            subscribed(request.getAll()));
+            case ALL -> plan(request.getAll());
             case SOURCE_NOT_SET ->
                     throw RefusedException.invalid("source", "set stream, key, partition or all");
         };
     }
 
     private SubscriptionPlan plan(ReadPlan.Scope scope, List<SubscribedPartition> subscribed) {
-        return new SubscriptionPlan(partitions, scope, subscribed);
+        return new SubscriptionPlan(partitions, scope, subscribed, null);
     }
 
-    private List<SubscribedPartition> subscribed(SubscribeRequest.AllSource source) {
+    private SubscriptionPlan plan(SubscribeRequest.AllSource source) {
         Collection<Partition> selected = partitions.localPartitions(source.getPartitionsList());
-        SortedMap<PartitionId, Long> after =
-                positions.sequences("all.after", source.getAfter(), selected);
+        if (source.hasEnd() && !source.getStart().getOpaqueCheckpoint().isEmpty()) {
+            throw RefusedException.invalid(
+                    "all.end", "cannot be combined with an opaque_checkpoint");
+        }
+        MergeStart start =
+                MergeStart.of(
+                        new MergeStart.Request(
+                                "all.",
+                                source.getAfter(),
+                                source.getStart(),
+                                Direction.FORWARD,
+                                source.getOrdered()),
+                        selected,
+                        positions);
         if (source.hasEnd()) {
             // The rest of a parent must not be followed by a gap in its child.
             selected.stream()
@@ -63,13 +75,21 @@ final class SubscriptionPlanner {
                     .filter(Set.copyOf(selected)::contains)
                     .forEach(LocalPartitions::lastSequenceOfEnded);
         }
-        return selected.stream()
-                .map(partition ->
-                        source.hasEnd()
-                                ? SubscribedPartition.atEnd(partition, null)
-                                : SubscribedPartition.after(
-                                        partition, null, after.getOrDefault(partition.id(), -1L)))
-                .toList();
+        List<SubscribedPartition> subscribed =
+                selected.stream()
+                        .map(partition ->
+                                source.hasEnd()
+                                        ? SubscribedPartition.atEnd(partition, null)
+                                        : SubscribedPartition.after(
+                                                partition, null, start.sequenceOf(partition)))
+                        .toList();
+        SortedMap<PartitionId, Long> places = new TreeMap<>();
+        subscribed.forEach(each -> places.put(each.partition().id(), each.readSequence()));
+        return new SubscriptionPlan(
+                partitions,
+                ReadPlan.Scope.of(source.getPartitionsList()),
+                subscribed,
+                new MergeStart(start.range(), places));
     }
 
     private SubscribedPartition subscribed(SubscribeRequest.StreamSource source) {

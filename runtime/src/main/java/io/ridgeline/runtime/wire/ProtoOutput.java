@@ -78,9 +78,13 @@ public final class ProtoOutput {
         }
     }
 
-    /// Our fields are numbered below 16, so that a tag is a byte.
     private void tag(int field, int wireType) {
-        bytes[at++] = (byte) (field << 3 | wireType);
+        int tag = field << 3 | wireType;
+        if (tag < 0x80) {
+            bytes[at++] = (byte) tag;
+        } else {
+            at = ByteWriter.putVarint(bytes, at, tag);
+        }
     }
 
     public void unsigned(int field, int value) {

@@ -1,12 +1,14 @@
 package io.ridgeline.runtime.wire;
 
 import static io.ridgeline.api.v1.RecordedEvent.AFTER_GAP_FIELD_NUMBER;
+import static io.ridgeline.api.v1.RecordedEvent.COMMIT_MICROS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.CONTENT_TYPE_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.CREATED_MICROS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.DATA_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.HISTORY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.ID_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.METADATA_FIELD_NUMBER;
+import static io.ridgeline.api.v1.RecordedEvent.ORDINAL_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.PARTITION_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.PARTITION_KEY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.SCHEMA_ID_FIELD_NUMBER;
@@ -20,13 +22,14 @@ import static io.ridgeline.api.v1.Tag.VALUE_FIELD_NUMBER;
 
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.event.Transaction;
 
 /// Writes `RecordedEvent` messages directly from stored transactions.
 public final class RecordedEventWriter {
     /// The size of an event without data, metadata and tags.
-    private static final int FIXED_BYTES_GUESS = 70;
+    private static final int FIXED_BYTES_GUESS = 91;
 
     private RecordedEventWriter() {}
 
@@ -80,6 +83,11 @@ public final class RecordedEventWriter {
         }
         out.unsigned(HISTORY_FIELD_NUMBER, history);
         out.flag(AFTER_GAP_FIELD_NUMBER, afterGap);
+        long ordinal = Ordinals.of(partition, transaction, event.place());
+        out.number(ORDINAL_FIELD_NUMBER, ordinal);
+        out.number(
+                COMMIT_MICROS_FIELD_NUMBER,
+                transaction.commitTime() == 0 ? 0 : Ordinals.toMicros(ordinal));
         out.end(begun, guess);
     }
 

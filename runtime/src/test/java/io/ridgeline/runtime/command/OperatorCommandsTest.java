@@ -153,7 +153,8 @@ class OperatorCommandsTest {
                         List.of(),
                         QuorumInUse.UNKNOWN,
                         null,
-                        null));
+                        null,
+                        Protocol.VERSIONS.max()));
         loop.start();
         assertThat(codeOf(repairs.skip(skip(1, 41), CallAccess.UNLIMITED)))
                 .isEqualTo(ErrorCode.HISTORY_MISMATCH);

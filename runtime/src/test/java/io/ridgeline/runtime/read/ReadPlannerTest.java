@@ -9,6 +9,7 @@ import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.state.Fork;
 import io.ridgeline.engine.state.Origin;
 import io.ridgeline.engine.state.PartitionView;
@@ -137,7 +138,8 @@ class ReadPlannerTest {
                         List.of(forks),
                         QuorumInUse.UNKNOWN,
                         origin,
-                        null));
+                        null,
+                        Protocol.VERSIONS.max()));
         return partition;
     }
 

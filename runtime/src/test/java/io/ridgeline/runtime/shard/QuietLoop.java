@@ -15,6 +15,8 @@ import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.refusal.Addresses;
+import io.ridgeline.runtime.thread.NodeThreads;
+import io.ridgeline.runtime.time.NodeTime;
 import io.ridgeline.runtime.trace.PhaseTimes;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
@@ -57,13 +59,22 @@ public final class QuietLoop {
     }
 
     static ShardLoop of(SortedMap<PartitionId, List<NodeId>> elsewhere, LogBucket log) {
+        NodeTime time = NodeTime.of(new NodeId("a"), new NodeThreads());
         return new ShardLoop(
                 0,
                 log,
                 new Silence(),
                 new MemoryShare(1 << 20),
                 new Deafness(),
-                ports -> new Shard(settings(elsewhere), log, ports, new SplittableRandom(1)));
+                time,
+                ports ->
+                        new Shard(
+                                settings(elsewhere),
+                                log,
+                                ports,
+                                new SplittableRandom(1),
+                                time.clock(),
+                                0));
     }
 
     /// {@return a partition of a quiet loop}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.PartitionPosition;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.state.Fork;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.QuorumInUse;
@@ -34,7 +35,8 @@ class SubscribedPartitionTest {
                 List.of(forks),
                 QuorumInUse.UNKNOWN,
                 null,
-                null);
+                null,
+                Protocol.VERSIONS.max());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.append.message;
 
+import static io.ridgeline.api.v1.AppendRequest.AFTER_ORDINAL_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.CONDITIONS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.EVENTS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.PARTITION_KEY_FIELD_NUMBER;
@@ -145,6 +146,7 @@ public final class AppendRequestParser {
         List<NewEvent> read = new ArrayList<>(1);
         long timeoutMillis = 0;
         String traceparent = "";
+        long afterOrdinal = 0;
         for (int field = in.field(); field != 0; field = in.field()) {
             switch (field) {
                 case PARTITION_KEY_FIELD_NUMBER -> partitionKey = names.partitionKey();
@@ -171,6 +173,7 @@ public final class AppendRequestParser {
                 }
                 case TIMEOUT_MILLIS_FIELD_NUMBER -> timeoutMillis = in.number();
                 case TRACEPARENT_FIELD_NUMBER -> traceparent = parseTraceparent();
+                case AFTER_ORDINAL_FIELD_NUMBER -> afterOrdinal = in.number();
                 default -> in.skip();
             }
         }
@@ -181,7 +184,8 @@ public final class AppendRequestParser {
                 trim == null
                         ? transaction(partitionKey, read)
                         : trim.toTransaction(partitionKey, nowMicros);
-        return toParsedAppend(transaction, conditions, timeoutMillis, traceparent, bytes);
+        return toParsedAppend(
+                transaction, conditions, timeoutMillis, traceparent, afterOrdinal, bytes);
     }
 
     private String parseTraceparent() {
@@ -218,7 +222,11 @@ public final class AppendRequestParser {
             @Nullable ConditionParser conditions,
             long timeoutMillis,
             String traceparent,
+            long afterOrdinal,
             int bytes) {
+        if (afterOrdinal < 0) {
+            throw invalid("after_ordinal", "is negative");
+        }
 
         String key = transaction.partitionKey();
         // Conditions are forwarded to the coordinator together with the transaction.
@@ -232,6 +240,7 @@ public final class AppendRequestParser {
                 timeoutMillis(timeoutMillis),
                 Math.max(bytes, transaction.lengthBytes()),
                 traceparent,
+                afterOrdinal,
                 null,
                 null);
     }

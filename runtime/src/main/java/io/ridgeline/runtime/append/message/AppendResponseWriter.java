@@ -3,6 +3,7 @@ package io.ridgeline.runtime.append.message;
 import static io.ridgeline.api.v1.AppendResponse.COORDINATOR_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendResponse.DUPLICATE_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendResponse.FIRST_SEQUENCE_FIELD_NUMBER;
+import static io.ridgeline.api.v1.AppendResponse.LAST_ORDINAL_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendResponse.POSITION_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendResponse.STREAMS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendResult.APPENDED_FIELD_NUMBER;
@@ -89,6 +90,9 @@ public final class AppendResponseWriter {
                         .setHistory(appended.history())
                         .setSequence(appended.lastSequence()));
         out.sized(AppendAcrossResponse.POSITION_FIELD_NUMBER, position.build().toByteArray());
+        out.number(
+                AppendAcrossResponse.LAST_ORDINAL_FIELD_NUMBER,
+                last.values().stream().mapToLong(AppendResult.Appended::lastTime).max().orElse(0));
     }
 
     /// Writes the fields of an `AppendResponse`.
@@ -107,5 +111,6 @@ public final class AppendResponseWriter {
             out.end(begun, SHORT);
         }
         out.flag(DUPLICATE_FIELD_NUMBER, appended.duplicate());
+        out.number(LAST_ORDINAL_FIELD_NUMBER, appended.lastTime());
     }
 }

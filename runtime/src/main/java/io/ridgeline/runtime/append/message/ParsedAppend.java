@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param timeoutMillis the timeout of the client, or else the configured one
 /// @param bytes the memory that the append uses while it is queued
 /// @param traceparent the trace context; empty if there is none
+/// @param afterOrdinal the ordinal that the commit time must exceed; 0 for none
 /// @param refusal the reason why the request is invalid; null if it is valid
 /// @param mismatch the error that replaces a version conflict, if an event does not match its
 ///   schema
@@ -26,11 +27,12 @@ public record ParsedAppend(
         long timeoutMillis,
         int bytes,
         String traceparent,
+        long afterOrdinal,
         @Nullable Refusal refusal,
         @Nullable Refusal mismatch) {
 
     static ParsedAppend refused(Refusal refusal, int bytes) {
-        return new ParsedAppend(null, List.of(), null, 0, bytes, "", refusal, null);
+        return new ParsedAppend(null, List.of(), null, 0, bytes, "", 0, refusal, null);
     }
 
     /// {@return this append as a refused one; unchanged if it is refused already}
@@ -47,6 +49,7 @@ public record ParsedAppend(
                 timeoutMillis,
                 bytes,
                 traceparent,
+                afterOrdinal,
                 null,
                 reason);
     }

@@ -48,7 +48,7 @@ public final class EventWriter {
     }
 
     /// Notes that events were omitted.
-    void onGap() {
+    public void onGap() {
         afterGap = true;
     }
 }

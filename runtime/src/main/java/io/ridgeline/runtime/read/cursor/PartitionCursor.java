@@ -2,6 +2,7 @@ package io.ridgeline.runtime.read.cursor;
 
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.engine.order.MergeSource;
 import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.query.QueryCursor;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
@@ -145,6 +146,11 @@ public final class PartitionCursor {
         return partition;
     }
 
+    /// {@return the history in which the position was checked}
+    public int history() {
+        return history;
+    }
+
     public @Nullable StreamKey stream() {
         return stream;
     }
@@ -180,17 +186,29 @@ public final class PartitionCursor {
         if (stream != null) {
             return readStream(stream, end.index(), bytesMax, sink);
         }
-        List<Entry> entries =
-                filtered == null
-                        ? partition.reader().transactions(next, direction, end.index(), bytesMax)
-                        : filtered.read(next, end, bytesMax);
-        if (filtered != null && entries.isEmpty()) {
-            // A log that was just deleted for a rebuild has no matches, which proves nothing.
-            CallReadIndexes.readable(partition);
+        MergeSource.Page page = page(next, end, bytesMax);
+        if (filtered != null && page.transactions().isEmpty()) {
             // A subscription does not search this range again.
             next = direction == Direction.FORWARD ? Math.max(next, end.lastSequence() + 1) : -1;
         }
-        return readEntries(entries, HiddenEventLookup.among(entries, partition, end.index()), sink);
+        return readEntries(page.transactions(), page.hidden(), sink);
+    }
+
+    /// {@return the transactions of the whole partition from a sequence on} Does not move the
+    /// cursor. May block on the disk.
+    public MergeSource.Page page(long sequence, ReadIndex.UpTo end, int bytesMax) {
+        List<Entry> entries =
+                filtered == null
+                        ? partition
+                                .reader()
+                                .transactions(sequence, direction, end.index(), bytesMax)
+                        : filtered.read(sequence, end, bytesMax);
+        if (entries.isEmpty()) {
+            // A log that was just deleted for a rebuild seems empty.
+            CallReadIndexes.readable(partition);
+        }
+        return new MergeSource.Page(
+                entries, HiddenEventLookup.among(entries, partition, end.index()));
     }
 
     private boolean readKey(QueryCursor matches, ReadIndex.UpTo end, int bytesMax, EventSink sink) {

@@ -142,7 +142,7 @@ public final class Positions {
     }
 
     /// {@return the cluster of a position if this one was restored from it; null if it is this one}
-    private @Nullable UUID originalCluster(
+    public @Nullable UUID originalCluster(
             String field, Position position, Collection<Partition> selected) {
         ByteString id = position.getClusterId();
         if (id.isEmpty()) {

@@ -6,6 +6,7 @@ import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.spi.PartitionId;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
@@ -189,5 +190,14 @@ public final class ReadRefusals {
     /// @param message has a placeholder for the partition
     private static Refusal notReady(PartitionId partition, String message) {
         return Refusal.of(ErrorCode.NOT_READY, message.formatted(partition)).in(partition);
+    }
+
+    /// {@return the refusal of an ordered read for which partitions do not close its time}
+    public static Refusal notClosed(List<PartitionId> partitions) {
+        return Refusal.of(
+                        ErrorCode.QUORUM_UNAVAILABLE,
+                        "an ordered read needs the coordinators of all its partitions, but those of %s do not answer; see 'ridgeline health', or read without the order"
+                                .formatted(partitions))
+                .in(partitions.getFirst());
     }
 }

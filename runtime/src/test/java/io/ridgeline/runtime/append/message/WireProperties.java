@@ -201,7 +201,8 @@ class WireProperties {
                             random.nextLong(1L << 40),
                             random.nextLong(1L << 40),
                             streams,
-                            random.nextBoolean());
+                            random.nextBoolean(),
+                            0);
             response.setPosition(
                             PartitionPosition.newBuilder()
                                     .setPartition(appended.partition().value())

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.Tag;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.QuorumInUse;
@@ -77,7 +78,8 @@ class PlaceholderTest {
                         List.of(),
                         QuorumInUse.UNKNOWN,
                         null,
-                        null));
+                        null,
+                        Protocol.VERSIONS.max()));
     }
 
     /// Shows all events, and returns what arrives on the wire.

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.read.position;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.request.ReadIndexRequest.Level;
 import io.ridgeline.engine.request.ReadIndexResult;
@@ -86,7 +87,8 @@ class ReadIndexesTest {
                         List.of(),
                         QuorumInUse.UNKNOWN,
                         null,
-                        null));
+                        null,
+                        Protocol.VERSIONS.max()));
     }
 
     private static ReadIndexResult notCoordinator(@Nullable NodeId coordinator) {

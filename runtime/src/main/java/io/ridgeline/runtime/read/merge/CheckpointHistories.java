@@ -1,0 +1,81 @@
+package io.ridgeline.runtime.read.merge;
+
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.engine.order.OrdinalSearch;
+import io.ridgeline.engine.state.Origin;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import java.util.Collection;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Checks that no recovery and no restore has given up events that lie before a checkpoint.
+///
+/// The ordinals of lost events are unknown. So the checkpoint is valid only if it is at or before
+/// an event that has survived.
+///
+/// @param original the cluster of the checkpoint if this one was restored from it; otherwise null
+record CheckpointHistories(OpaqueCheckpoint checkpoint, @Nullable UUID original) {
+    /// @throws RefusedException if a reader with this checkpoint may have seen lost events
+    void require(Collection<Partition> selected) {
+        if (checkpoint.ordinal() < 0) {
+            return;
+        }
+        // A restore cuts all partitions at one time.
+        if (original != null && selected.stream().noneMatch(this::hasSurvivor)) {
+            throw new RefusedException(
+                    lost(
+                            "this cluster was restored from a backup that ends before the checkpoint"));
+        }
+        for (Partition partition : selected) {
+            int history = CallReadIndexes.readable(partition).history();
+            int expected = original == null ? checkpoint.historyOf(partition.id()) : 0;
+            if (expected > history && partition.replicas().size() > 1) {
+                // This replica may have missed the recovery.
+                throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+            } else if (expected != history
+                    && partition.withAncestors().stream().noneMatch(this::hasSurvivor)) {
+                throw new RefusedException(
+                        lost("partition %s was recovered as a last resort, and may have lost events before the checkpoint"
+                                        .formatted(partition.id()))
+                                .in(partition.id())
+                                .with("history", history));
+            }
+        }
+    }
+
+    /// {@return whether an event at or after the checkpoint is from the checkpoint's history}
+    private boolean hasSurvivor(Partition partition) {
+        if (!partition.servesReads()) {
+            return false;
+        }
+        PartitionView state = CallReadIndexes.readable(partition);
+        int history = checkpoint.historyOf(partition.id());
+        long shared = state.lastSharedSequence(original == null ? history : 0);
+        if (original != null) {
+            Origin origin = state.origin();
+            shared =
+                    origin == null
+                            ? -1
+                            : Math.min(shared, origin.lastSharedSequence(original, history));
+        }
+        shared = Math.min(shared, state.lastVisibleSequence());
+        return shared >= 0
+                && new OrdinalSearch(partition.id(), partition.reader(), state.watermark().index())
+                                .ordinalAt(shared)
+                        >= checkpoint.ordinal();
+    }
+
+    private Refusal lost(String reason) {
+        return Refusal.of(
+                        ErrorCode.HISTORY_MISMATCH,
+                        reason
+                                + ": discard everything that was derived from the lost events, and continue from an earlier checkpoint or after ordinal "
+                                + checkpoint.ordinal())
+                .with("ordinal", checkpoint.ordinal());
+    }
+}

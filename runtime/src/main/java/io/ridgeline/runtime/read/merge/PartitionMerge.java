@@ -1,0 +1,222 @@
+package io.ridgeline.runtime.read.merge;
+
+import io.ridgeline.engine.lineage.Lineage;
+import io.ridgeline.engine.order.LogMerge;
+import io.ridgeline.engine.order.MergeRange;
+import io.ridgeline.engine.order.MergeSource;
+import io.ridgeline.engine.order.MergeSources;
+import io.ridgeline.engine.order.OrdinalSearch;
+import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.shard.PartitionTable;
+import io.ridgeline.runtime.time.ClosedTimeWaiters;
+import io.ridgeline.spi.PartitionId;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/// The merge of one read or subscription. It has the coordinators close the times that it waits
+/// for, and tells its place as a checkpoint. For one thread at a time.
+public final class PartitionMerge implements AutoCloseable {
+    private static final int BUFFER_BYTES = 4 << 20;
+
+    /// A takeover takes less, so only a partition without a quorum is reported.
+    private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final MergeContext context;
+    private final PartitionTable table;
+    private final MergeRange range;
+    private final Runnable wake;
+    private final LogMerge merge;
+    private final Map<PartitionId, PartitionSource> sources = new HashMap<>();
+    private final SortedMap<PartitionId, Integer> histories = new TreeMap<>();
+
+    /// The places at which the merge began, until it has passed the latest of them.
+    private final Map<Partition, Long> places = new HashMap<>();
+
+    /// The ordinal at that latest place; unknown while this node lacks one of the events.
+    private OptionalLong latestPlace = OptionalLong.empty();
+
+    private boolean isRegistered;
+
+    /// The time for which the last step waited; −1 if it did not.
+    private long awaited = -1;
+
+    private long waitingSince;
+
+    /// @param followsChildren whether the merge goes on with children that are not selected
+    /// @param receivers creates the receiver of a partition when its turn has come
+    /// @param wake continues the call once a time may be closed
+    public PartitionMerge(
+            MergeContext context,
+            MergeStart start,
+            Collection<Partition> selected,
+            boolean followsChildren,
+            Function<Partition, PartitionReceiver> receivers,
+            Runnable wake) {
+        this.context = context;
+        this.table = context.partitions().table();
+        this.range = start.range();
+        this.wake = wake;
+        for (Partition partition : selected) {
+            noteHistory(partition.id(), partition.published().history());
+            if (range.ordered() && start.sequenceOf(partition) >= 0) {
+                places.put(partition, start.sequenceOf(partition));
+            }
+        }
+        merge =
+                new LogMerge(
+                        range,
+                        selected.stream().map(Partition::id).toList(),
+                        followsChildren,
+                        new Sources(receivers),
+                        BUFFER_BYTES,
+                        context.pageBytesMax());
+        if (range.last() != Long.MAX_VALUE) {
+            merge.awaitClosing(range.last());
+        }
+    }
+
+    private final class Sources implements MergeSources {
+        private final Function<Partition, PartitionReceiver> receivers;
+
+        Sources(Function<Partition, PartitionReceiver> receivers) {
+            this.receivers = receivers;
+        }
+
+        @Override
+        public Lineage lineage() {
+            return table.lineage();
+        }
+
+        @Override
+        public boolean hasBegun(PartitionId id) {
+            Partition partition = table.get(id);
+            return partition != null && partition.hasBegun();
+        }
+
+        @Override
+        public MergeSource open(PartitionId id) {
+            PartitionReceiver receiver = receivers.apply(Objects.requireNonNull(table.get(id)));
+            PartitionSource source = new PartitionSource(receiver, range.ordered());
+            sources.put(id, source);
+            noteHistory(id, receiver.cursor().history());
+            return source;
+        }
+    }
+
+    private void noteHistory(PartitionId partition, int history) {
+        if (history != 0) {
+            histories.put(partition, history);
+        }
+    }
+
+    /// Delivers the events that are due. After `WAITING`, the call is woken.
+    public LogMerge.Pause step() {
+        ClosedTimeWaiters waiters = context.time().waiters();
+        context.buffers().onResume(merge);
+        findLatestPlace();
+        LogMerge.Pause pause = merge.deliver();
+        if (pause == LogMerge.Pause.WAITING && !isRegistered) {
+            waiters.add(wake);
+            isRegistered = true;
+            // The time may have been closed in between.
+            pause = merge.deliver();
+        }
+        if (pause == LogMerge.Pause.WAITING) {
+            onWaiting(waiters);
+        } else {
+            stopWaiting();
+        }
+        if (merge.heldBytes() > 0) {
+            context.buffers().onPause(merge);
+        }
+        return pause;
+    }
+
+    private void onWaiting(ClosedTimeWaiters waiters) {
+        if (merge.awaited() != awaited) {
+            awaited = merge.awaited();
+            waitingSince = System.nanoTime();
+        }
+        waiters.request(awaited);
+        waiters.onStalled(stalledPartitions());
+    }
+
+    private void stopWaiting() {
+        awaited = -1;
+        if (isRegistered) {
+            isRegistered = false;
+            context.time().waiters().remove(wake);
+        }
+    }
+
+    private void findLatestPlace() {
+        if (latestPlace.isPresent()
+                || places.entrySet().stream()
+                        .anyMatch(each ->
+                                each.getValue() > each.getKey().published().lastSequence())) {
+            return;
+        }
+        long latest = -1;
+        for (Map.Entry<Partition, Long> place : places.entrySet()) {
+            Partition partition = place.getKey();
+            long lastIndex = CallReadIndexes.readable(partition).watermark().index();
+            latest =
+                    Math.max(
+                            latest,
+                            new OrdinalSearch(partition.id(), partition.reader(), lastIndex)
+                                    .ordinalAt(place.getValue()));
+        }
+        latestPlace = OptionalLong.of(latest);
+        if (range.last() == Long.MAX_VALUE) {
+            merge.awaitClosing(latest);
+        }
+    }
+
+    /// {@return the time for which the merge has waited for one closed time; 0 if it does not wait}
+    public long waitedNanos() {
+        return awaited < 0 ? 0 : System.nanoTime() - waitingSince;
+    }
+
+    /// {@return the partitions for which the merge waits}
+    public List<PartitionId> awaitedPartitions() {
+        return awaited < 0 ? List.of() : merge.awaitedPartitions();
+    }
+
+    /// {@return the partitions for which the merge has waited for seconds}
+    public List<PartitionId> stalledPartitions() {
+        return waitedNanos() < STALLED_NANOS ? List.of() : awaitedPartitions();
+    }
+
+    /// {@return the opaque checkpoint after the last event that an ordered merge has passed}
+    public String checkpoint() {
+        SortedMap<PartitionId, Long> sequences = new TreeMap<>();
+        long ordinal = range.first() - 1;
+        long last = merge.lastOrdinal();
+        if (!range.isForward()) {
+            ordinal = last < 0 ? range.last() : last - 1;
+        } else if (places.isEmpty() || merge.reached() >= latestPlace.orElse(Long.MAX_VALUE)) {
+            // The ordinal of an event, unlike a closed time, can be checked after a restore.
+            ordinal = Math.max(Math.max(ordinal, last), latestPlace.orElse(-1));
+        } else {
+            places.forEach((partition, sequence) -> sequences.put(partition.id(), sequence));
+            sources.forEach((partition, source) -> sequences.put(partition, source.passed()));
+            sequences.values().removeIf(sequence -> sequence < 0);
+        }
+        return new OpaqueCheckpoint(table.clusterId(), ordinal, histories, sequences).encode();
+    }
+
+    @Override
+    public void close() {
+        stopWaiting();
+        context.buffers().onResume(merge);
+    }
+}

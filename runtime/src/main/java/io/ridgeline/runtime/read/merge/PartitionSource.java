@@ -1,0 +1,95 @@
+package io.ridgeline.runtime.read.merge;
+
+import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.engine.order.MergeSource;
+import io.ridgeline.engine.state.ClosedTime;
+import io.ridgeline.runtime.read.cursor.PartitionCursor;
+import io.ridgeline.runtime.read.position.ReadIndex;
+import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.LogReader;
+import org.jspecify.annotations.Nullable;
+
+/// Lets the engine's merge read a partition of this node.
+final class PartitionSource implements MergeSource {
+    private final PartitionReceiver receiver;
+    private final PartitionCursor cursor;
+    private final boolean isOrdered;
+    private long passed;
+
+    PartitionSource(PartitionReceiver receiver, boolean isOrdered) {
+        this.receiver = receiver;
+        this.cursor = receiver.cursor();
+        this.isOrdered = isOrdered;
+        passed = cursor.next() - 1;
+    }
+
+    /// {@return the sequence up to which a forward merge has passed all events}
+    long passed() {
+        return passed;
+    }
+
+    @Override
+    public long start() {
+        return cursor.next();
+    }
+
+    @Override
+    public Extent extent() {
+        cursor.requireValid();
+        ReadIndex.UpTo end = receiver.end();
+        if (isOrdered && cursor.partition().published().isRestoring()) {
+            // Restored events have times that were closed before (O12).
+            throw new RefusedException(ReadRefusals.restoring(cursor.partition().id()));
+        }
+        return new Extent(end.index(), end.lastSequence(), end.end());
+    }
+
+    @Override
+    public LogReader reader() {
+        return cursor.partition().reader();
+    }
+
+    @Override
+    public Page read(long sequence, Extent extent, int bytesMax) {
+        Page page =
+                cursor.page(
+                        sequence,
+                        new ReadIndex.UpTo(extent.lastIndex(), extent.lastSequence(), extent.end()),
+                        bytesMax);
+        if (page.transactions().isEmpty() && !cursor.isNarrowed()) {
+            // The log was deleted for a rebuild a moment ago.
+            throw new RefusedException(ReadRefusals.unreadable(cursor.partition().id()));
+        }
+        return page;
+    }
+
+    @Override
+    public @Nullable ClosedTime closed() {
+        ClosedTime closed = cursor.partition().closed();
+        return closed != null && closed.history() == cursor.history() ? closed : null;
+    }
+
+    @Override
+    public void onPassed(long sequence) {
+        passed = sequence;
+        receiver.onPassed(sequence);
+    }
+
+    @Override
+    public boolean accept(Transaction transaction, Events event) {
+        return receiver.accept(transaction, event);
+    }
+
+    @Override
+    public void onGap() {
+        cursor.writer().onGap();
+    }
+
+    @Override
+    public void onEnded(PartitionEnd end) {
+        receiver.onEnded(end);
+    }
+}

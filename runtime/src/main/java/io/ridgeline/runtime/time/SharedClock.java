@@ -1,0 +1,68 @@
+package io.ridgeline.runtime.time;
+
+import io.ridgeline.engine.context.HybridClock;
+import io.ridgeline.engine.context.NodeClock;
+import io.ridgeline.runtime.cluster.ClusterLayout;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.event.Ordinals;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The hybrid clock of this node, for all threads.
+public final class SharedClock implements NodeClock {
+    private final NodeId self;
+    private final HybridClock clock =
+            new HybridClock(
+                    0,
+                    System::nanoTime,
+                    () -> ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
+    private @Nullable ClusterLayout layout;
+
+    SharedClock(NodeId self) {
+        this.self = self;
+    }
+
+    /// Takes the number of this node from a layout, unless it knows a newer one.
+    public synchronized void onLayout(ClusterLayout next) {
+        if (next.isNewerThan(layout)) {
+            layout = next;
+            clock.setNode(next.numbers().getOrDefault(self, Ordinals.NODES_MAX - 1));
+        }
+    }
+
+    @Override
+    public synchronized long now() {
+        return clock.now();
+    }
+
+    @Override
+    public synchronized long latest() {
+        return clock.latest();
+    }
+
+    @Override
+    public synchronized long wall() {
+        return clock.wall();
+    }
+
+    @Override
+    public synchronized long assign(int events) {
+        return clock.assign(events);
+    }
+
+    @Override
+    public synchronized void raise(long time) {
+        clock.raise(time);
+    }
+
+    @Override
+    public long ownWallMicros() {
+        return clock.ownWallMicros();
+    }
+
+    @Override
+    public synchronized void onPeerWall(NodeId peer, long micros) {
+        clock.onPeerWall(peer, micros);
+    }
+}
