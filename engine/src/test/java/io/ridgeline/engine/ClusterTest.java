@@ -9,6 +9,7 @@ import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.HybridClock;
+import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Appended;
 import io.ridgeline.engine.request.Certainty;
@@ -302,9 +303,13 @@ class ClusterTest {
                             .filter(entry -> entry.kind() == EntryKind.CONFIGURATION)
                             .toList();
             assertThat(configurations).hasSize(3);
-            assertThat(configurations.get(1).payload()).isEqualTo(configurations.get(2).payload());
-            assertThat(configurations.get(0).payload())
-                    .isNotEqualTo(configurations.get(1).payload());
+            assertThat(Configuration.decode(configurations.get(1).payload()))
+                    .isEqualTo(Configuration.decode(configurations.get(2).payload()))
+                    .isNotEqualTo(Configuration.decode(configurations.get(0).payload()));
+            assertThat(configurations)
+                    .map(entry -> Configuration.timeOf(entry.payload()))
+                    .isSorted()
+                    .doesNotHaveDuplicates();
         }
 
         @Test

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.message.FromCoordinator.ConfirmTransaction;
+import io.ridgeline.engine.message.FromCoordinator.HorizonRequest;
 import io.ridgeline.engine.message.FromCoordinator.MemoryLost;
 import io.ridgeline.engine.message.FromCoordinator.RemovalConsent;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
@@ -33,6 +34,7 @@ import io.ridgeline.engine.message.Takeover.PollRequest;
 import io.ridgeline.engine.message.Takeover.TakeoverPromise;
 import io.ridgeline.engine.message.Takeover.TakeoverRefusal;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
+import io.ridgeline.engine.message.ToCoordinator.HorizonGrant;
 import io.ridgeline.engine.message.ToCoordinator.RemovalRequest;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateRefusal;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
@@ -44,6 +46,7 @@ import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.spi.Incarnation;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
@@ -103,6 +106,8 @@ class PartitionReplicaTest {
                     new TransferConsent(header, true),
                     new RoundRequest(header, 1),
                     new RoundAnswer(header, 1),
+                    new HorizonRequest(header, 1, Ordinals.TIME_MIN),
+                    new HorizonGrant(header, 1),
                     new MemoryLost(header, 9),
                     new RemovalRequest(header),
                     new RemovalConsent(header, header.storageId()));

@@ -23,6 +23,7 @@ import io.ridgeline.engine.request.StreamVersions;
 import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.Role;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
@@ -38,6 +39,11 @@ class SingleReplicaTest {
 
     private static StreamCondition expect(String stream, Expectation expectation) {
         return new StreamCondition(new StreamKey("key", stream), expectation);
+    }
+
+    /// The clock stands still, and the first configuration has taken one ordinal.
+    private static long timeOf(long sequence) {
+        return Ordinals.TIME_MIN + 2 + sequence;
     }
 
     @Nested
@@ -102,7 +108,13 @@ class SingleReplicaTest {
             assertThat(node.answers)
                     .containsExactly(
                             new Appended(
-                                    P, 0, 0, 0, List.of(new StreamVersions(S, 0, 0)), false, 0));
+                                    P,
+                                    0,
+                                    0,
+                                    0,
+                                    List.of(new StreamVersions(S, 0, 0)),
+                                    false,
+                                    timeOf(0)));
         }
 
         @Test
@@ -116,9 +128,21 @@ class SingleReplicaTest {
             assertThat(node.answers)
                     .containsExactly(
                             new Appended(
-                                    P, 0, 0, 0, List.of(new StreamVersions(S, 0, 0)), false, 0),
+                                    P,
+                                    0,
+                                    0,
+                                    0,
+                                    List.of(new StreamVersions(S, 0, 0)),
+                                    false,
+                                    timeOf(0)),
                             new Appended(
-                                    P, 0, 1, 1, List.of(new StreamVersions(S, 1, 1)), false, 0),
+                                    P,
+                                    0,
+                                    1,
+                                    1,
+                                    List.of(new StreamVersions(S, 1, 1)),
+                                    false,
+                                    timeOf(1)),
                             new Appended(
                                     P,
                                     0,
@@ -128,7 +152,7 @@ class SingleReplicaTest {
                                             new StreamVersions(S, 2, 3),
                                             new StreamVersions(new StreamKey("key", "t"), 0, 0)),
                                     false,
-                                    0));
+                                    timeOf(4)));
         }
 
         @Test
@@ -262,7 +286,13 @@ class SingleReplicaTest {
             assertThat(node.appended(one(1, "s"), expect("s", new Expectation.NoStream())))
                     .isEqualTo(
                             new Appended(
-                                    P, 0, 0, 0, List.of(new StreamVersions(S, 0, 0)), true, 0));
+                                    P,
+                                    0,
+                                    0,
+                                    0,
+                                    List.of(new StreamVersions(S, 0, 0)),
+                                    true,
+                                    timeOf(0)));
         }
 
         @Test
@@ -301,7 +331,7 @@ class SingleReplicaTest {
                                             new StreamVersions(new StreamKey("key", "t"), 0, 0),
                                             new StreamVersions(S, 1, 1)),
                                     true,
-                                    0));
+                                    timeOf(2)));
         }
     }
 

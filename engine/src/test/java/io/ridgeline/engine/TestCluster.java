@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 final class TestCluster {
     static final long MILLI = 1_000_000L;
     static final long SECOND = 1_000 * MILLI;
+    private static final long START_MICROS = 1_700_000_000_000_000L;
 
     final List<PartitionId> partitions = new ArrayList<>();
     final TreeMap<NodeId, Node> nodes = new TreeMap<>();
@@ -93,7 +94,14 @@ final class TestCluster {
         final NodeId id;
         final MemoryBucket bucket;
         final TreeMap<PartitionId, PartitionView> published = new TreeMap<>();
+        final List<ClosedTime> closed = new ArrayList<>();
         @Nullable Shard shard;
+
+        /// The durable ceiling.
+        long ceiling;
+
+        /// The ceiling to save at the end of the turn; 0 for none.
+        private long wantedCeiling;
 
         Node(NodeId id, MemoryBucket bucket) {
             this.id = id;
@@ -118,8 +126,11 @@ final class TestCluster {
                             bucket,
                             this,
                             new Random(random.nextLong()),
-                            new HybridClock(0, () -> 0, () -> 0),
-                            0);
+                            new HybridClock(
+                                    nodes.headMap(id).size(),
+                                    () -> now,
+                                    () -> START_MICROS + now / 1_000),
+                            ceiling);
             published.clear();
             shard.start(now);
             turn();
@@ -130,6 +141,7 @@ final class TestCluster {
             bucket.powerCut();
             if (wiped) {
                 bucket.wipe();
+                ceiling = 0;
             }
         }
 
@@ -148,7 +160,12 @@ final class TestCluster {
         void turn() {
             Shard running = shard();
             running.endTurn(now);
-            while (bucket.isDirty()) {
+            while (bucket.isDirty() || wantedCeiling > 0) {
+                if (wantedCeiling > 0) {
+                    ceiling = Math.max(ceiling, wantedCeiling);
+                    wantedCeiling = 0;
+                    running.onCeilingSaved(ceiling, now);
+                }
                 bucket.sync();
                 running.onSynced(now);
                 running.endTurn(now);
@@ -175,10 +192,14 @@ final class TestCluster {
         }
 
         @Override
-        public void closed(ClosedTime closed) {}
+        public void closed(ClosedTime time) {
+            closed.add(time);
+        }
 
         @Override
-        public void saveCeiling(long time) {}
+        public void saveCeiling(long time) {
+            wantedCeiling = Math.max(wantedCeiling, time);
+        }
 
         @Override
         public void record(EngineEvent event) {

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.engine.message.FromCoordinator.ConfirmTransaction;
+import io.ridgeline.engine.message.FromCoordinator.HorizonRequest;
 import io.ridgeline.engine.message.FromCoordinator.MemoryLost;
 import io.ridgeline.engine.message.FromCoordinator.RemovalConsent;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.FromCoordinator.RoundRequest;
 import io.ridgeline.engine.message.FromCoordinator.TransferConsent;
+import io.ridgeline.engine.message.NodeMessage.Clocks;
+import io.ridgeline.engine.message.NodeMessage.CloseAnswer;
+import io.ridgeline.engine.message.NodeMessage.CloseRequest;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.ExecuteAnswer;
 import io.ridgeline.engine.message.NodeMessage.ExecuteForward;
@@ -25,6 +29,7 @@ import io.ridgeline.engine.message.Takeover.PollRequest;
 import io.ridgeline.engine.message.Takeover.TakeoverPromise;
 import io.ridgeline.engine.message.Takeover.TakeoverRefusal;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
+import io.ridgeline.engine.message.ToCoordinator.HorizonGrant;
 import io.ridgeline.engine.message.ToCoordinator.RemovalRequest;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateRefusal;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
@@ -39,12 +44,14 @@ import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.request.StreamVersions;
 import io.ridgeline.engine.request.TransactionAttempt;
 import io.ridgeline.engine.request.TransactionStep;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.event.NewEvent;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Tag;
@@ -168,7 +175,58 @@ class CodecTest {
         all.put("read-forward", new ReadIndexForward(6, P, 5_000, null));
         readResults().forEach((name, result) -> all.put(name, new ReadIndexAnswer(6, result)));
         addVersionsThreeAndFour(all);
+        addVersionSix(all);
         return all;
+    }
+
+    private static void addVersionSix(Map<String, Message> all) {
+        long time = Ordinals.TIME_MIN + 0x0102030405L;
+        Transaction timed = transaction();
+        timed.assign(40, new long[] {5});
+        all.put(
+                "write-timed",
+                new ReplicateWrite(
+                        H,
+                        at(8, 2),
+                        at(6, 1),
+                        List.of(Entry.of(P, at(9, 2), timed.committedAt(time)))));
+        all.put("takeover-promise-ceiling", new TakeoverPromise(H, at(9, 2), at(8, 2), time));
+        all.put("horizon-request", new HorizonRequest(H, 77, time));
+        all.put("horizon-grant", new HorizonGrant(H, 77));
+        all.put(
+                "forward-after",
+                new ExecuteForward(
+                        6, P, 1, List.of(), 5_000, List.of(), transaction(), 2, null, time));
+        all.put(
+                "forward-step-after",
+                new ExecuteForward(
+                        6,
+                        P,
+                        1,
+                        List.of(),
+                        5_000,
+                        List.of(),
+                        transaction(),
+                        2,
+                        new TransactionStep(
+                                TransactionStep.Kind.PREPARE,
+                                new TransactionAttempt(
+                                        "t/2/2", "y", new UUID(3, 4), -5, 1, 7, -8, 9)),
+                        time));
+        all.put(
+                "appended-timed",
+                new ExecuteAnswer(
+                        6,
+                        new AppendResult.Appended(
+                                P, 1, 40, 41, List.of(new StreamVersions(S, 5, 6)), false, time)));
+        all.put("clocks", new Clocks(time, 1_700_000_000_000_000L));
+        all.put("close-request", new CloseRequest(time));
+        all.put(
+                "close-answer",
+                new CloseAnswer(
+                        List.of(
+                                new ClosedTime(P, 1, time, at(9, 2), 40),
+                                new ClosedTime(new PartitionId(8), 0, time + 1, at(2, 1), -1))));
     }
 
     private static void addVersionsThreeAndFour(Map<String, Message> all) {
