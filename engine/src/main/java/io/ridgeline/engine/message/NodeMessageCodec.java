@@ -27,7 +27,6 @@ import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
-import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.event.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -300,7 +299,7 @@ final class NodeMessageCodec {
             }
             case QueryCondition(Query query, PartitionPosition after) -> {
                 out.u8(QUERY_CONDITION);
-                query(query, out);
+                QueryCodec.encode(query, out);
                 out.u8(after == null ? 0 : 1);
                 if (after != null) {
                     out.u32(after.partition().value());
@@ -317,41 +316,13 @@ final class NodeMessageCodec {
             case STREAM_CONDITION -> new StreamCondition(stream(in), expectation(in));
             case QUERY_CONDITION ->
                     new QueryCondition(
-                            query(in),
+                            QueryCodec.decode(in),
                             in.flag()
                                     ? new PartitionPosition(
                                             new PartitionId(in.u32()), in.u32(), in.zigzag())
                                     : null);
             default -> throw new MalformedDataException("append condition of kind " + kind);
         };
-    }
-
-    private static void query(Query query, ByteWriter out) {
-        out.varint(query.items().size());
-        for (Query.Item item : query.items()) {
-            out.strings(item.types());
-            out.varint(item.tags().size());
-            for (Tag tag : item.tags()) {
-                out.string(tag.key());
-                out.string(tag.value());
-            }
-        }
-    }
-
-    private static Query query(ByteReader in) {
-        List<Query.Item> items = new ArrayList<>();
-        for (int left = in.count(2); left > 0; left--) {
-            List<String> types = in.strings();
-            List<Tag> tags = new ArrayList<>();
-            for (int tagsLeft = in.count(2); tagsLeft > 0; tagsLeft--) {
-                tags.add(new Tag(in.string(), in.string()));
-            }
-            items.add(new Query.Item(types, tags));
-        }
-        if (items.isEmpty()) {
-            throw new MalformedDataException("query without items");
-        }
-        return new Query(items);
     }
 
     static void stream(StreamKey stream, ByteWriter out) {

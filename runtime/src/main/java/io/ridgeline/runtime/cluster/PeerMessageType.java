@@ -18,7 +18,11 @@ public enum PeerMessageType {
     /// The trace context of a write.
     TRACE(0x54),
     /// The users of a node, or their digest.
-    USERS(0x55);
+    USERS(0x55),
+    /// A request for a page or the state of a partition that a node lacks, or its answer.
+    FETCH(0x46),
+    /// Changed states of the partitions that a node fetches.
+    VIEWS(0x56);
 
     private static final @Nullable PeerMessageType[] BY_BYTE = new PeerMessageType[256];
 

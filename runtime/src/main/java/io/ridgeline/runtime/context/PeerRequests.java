@@ -31,7 +31,6 @@ public final class PeerRequests<A> {
     private static final int ANSWER = 1;
     private static final int REFUSAL = 2;
 
-    /// Further requests are dropped while this many are being answered.
     private static final int ANSWERS_MAX = 16;
 
     /// The work for a request. It runs on a thread of its own, and may block.
@@ -50,7 +49,7 @@ public final class PeerRequests<A> {
     private final Function<ByteReader, Answer> onRequest;
     private final BiFunction<NodeId, ByteReader, A> decodeAnswer;
     private final Map<Long, CompletableFuture<A>> awaited = new ConcurrentHashMap<>();
-    private final Semaphore answering = new Semaphore(ANSWERS_MAX);
+    private final Semaphore answering;
 
     /// Registers the receiver of a type.
     ///
@@ -61,6 +60,18 @@ public final class PeerRequests<A> {
             Lane lane,
             Function<ByteReader, Answer> onRequest,
             BiFunction<NodeId, ByteReader, A> decodeAnswer) {
+        this(context, type, lane, ANSWERS_MAX, onRequest, decodeAnswer);
+    }
+
+    /// @param answersMax further requests are dropped while this many are being answered
+    public PeerRequests(
+            NodeContext context,
+            PeerMessageType type,
+            Lane lane,
+            int answersMax,
+            Function<ByteReader, Answer> onRequest,
+            BiFunction<NodeId, ByteReader, A> decodeAnswer) {
+        answering = new Semaphore(answersMax);
         this.self = context.self();
         this.messages = context.peerMessages();
         this.type = type;

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.node;
 
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.users.UserReplica;
 import io.ridgeline.runtime.append.AppendService;
@@ -64,7 +65,15 @@ public record Features(
         ReadSettings settings = ReadSettings.of(config, Runtime.getRuntime().availableProcessors());
         ReadService reads =
                 new ReadService(
-                        context, settings, remotes, unread, memory.share(MemoryUse.READ_AHEAD));
+                        context,
+                        settings,
+                        remotes,
+                        unread,
+                        memory.share(MemoryUse.READ_AHEAD),
+                        node ->
+                                versions.apply(node)
+                                        .filter(spoken -> spoken.max() >= Protocol.COMMIT_TIMES)
+                                        .isPresent());
         MemoryShare appendMemory = memory.share(MemoryUse.APPENDS);
         SchemaRegistry schemas =
                 new SchemaRegistry(context, reads, config.schema().validation(), appendMemory);
@@ -92,6 +101,7 @@ public record Features(
     /// Adds a partition of clients, before its loop serves it.
     void addPartition(Partition partition) {
         subscriptions.open().addPartition(partition);
+        reads.addPartition(partition);
         appends.addPartition(partition);
     }
 

@@ -6,7 +6,6 @@ import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.runtime.call.StreamingCall.Step;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
-import io.ridgeline.runtime.read.merge.MergeContext;
 import io.ridgeline.runtime.read.merge.MergeStart;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.ReadIndex;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class EventsReading implements Reading {
     private static final int READ_RESPONSE_EVENTS = 1;
 
-    private final MergeContext merges;
     private final Supplier<ReadPlan> planner;
     private final ReadContext context;
     private final CallReadIndexes readIndexes;
@@ -51,12 +49,8 @@ final class EventsReading implements Reading {
     private long left;
 
     /// @param planner makes a plan with the partitions that exist at that time
-    EventsReading(
-            ReadIndexes readIndexes,
-            MergeContext merges,
-            Supplier<ReadPlan> planner,
-            ReadContext context) {
-        this.merges = merges;
+    EventsReading(ReadIndexes readIndexes, Supplier<ReadPlan> planner, ReadContext context) {
+
         this.planner = planner;
         this.context = context;
         this.readIndexes = new CallReadIndexes(readIndexes, context.wake());
@@ -145,7 +139,7 @@ final class EventsReading implements Reading {
         if (start == null) {
             active.addAll(reading.parts());
         } else {
-            merged = new MergedRead(merges, reading, start, readIndexes, context);
+            merged = new MergedRead(reading, start, readIndexes, context);
         }
     }
 

@@ -57,13 +57,8 @@ final class MergedRead implements AutoCloseable {
     /// The output of the current step.
     private @Nullable ReadOutput output;
 
-    MergedRead(
-            MergeContext merges,
-            ReadPlan plan,
-            MergeStart start,
-            CallReadIndexes readIndexes,
-            ReadContext context) {
-        this.merges = merges;
+    MergedRead(ReadPlan plan, MergeStart start, CallReadIndexes readIndexes, ReadContext context) {
+        this.merges = context.scope().merges();
         this.plan = plan;
         this.start = start;
         this.readIndexes = readIndexes;
@@ -130,7 +125,7 @@ final class MergedRead implements AutoCloseable {
                     merge(
                             range,
                             plan.scope() == ReadPlan.Scope.ALL
-                                    ? merges.partitions().table().all()
+                                    ? merges.partitions().partitions(List.of())
                                     : plan.partitions(),
                             this::receiver);
             return Step.MORE;

@@ -14,7 +14,6 @@ import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -36,14 +35,14 @@ final class ReadCall<Q> extends StreamingCall<Q> implements ReadOutput {
 
     ReadCall(
             ServerCall<Q, EncodedMessage> call,
-            Executor executor,
+            ReadScope scope,
             UnreadResponses unreadResponses,
             int pageBytes,
             BiFunction<Q, ReadContext, Reading> readings,
             long deadlineNanos) {
-        super(call, executor, unreadResponses);
+        super(call, scope.executor(), unreadResponses);
         this.readings = readings;
-        this.context = new ReadContext(CallAccess.current(), deadlineNanos, this::wake);
+        this.context = new ReadContext(scope, CallAccess.current(), deadlineNanos, this::wake);
         this.pageBytes = pageBytes;
         this.showsProgress = !call.getMethodDescriptor().getType().serverSendsOneMessage();
         // A second message, which the method does not allow, must be noticed.

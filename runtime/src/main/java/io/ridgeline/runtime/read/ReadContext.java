@@ -7,4 +7,4 @@ import io.ridgeline.runtime.access.CallAccess;
 /// @param access the streams that the caller may see
 /// @param deadlineNanos the time at which the read stops waiting for other nodes
 /// @param wake continues the read after it had to wait; any thread may call it
-record ReadContext(CallAccess access, long deadlineNanos, Runnable wake) {}
+record ReadContext(ReadScope scope, CallAccess access, long deadlineNanos, Runnable wake) {}

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.read;
 
+import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetEventRequest;
@@ -15,6 +16,7 @@ import io.ridgeline.runtime.call.BlockingCalls;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.read.fetch.Fetcher;
 import io.ridgeline.runtime.read.listing.StreamListing;
 import io.ridgeline.runtime.read.merge.MergeBuffers;
 import io.ridgeline.runtime.read.merge.MergeContext;
@@ -22,48 +24,77 @@ import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndexes;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.remote.RemoteNodes;
+import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.EncodedMessage;
+import io.ridgeline.spi.NodeId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// The entry point for reads. A small thread pool serves any number of calls, because a call that
 /// waits for its client or for another node does not hold a thread. Thread-safe.
 public final class ReadService {
+    private static final Metadata.Key<String> LOCAL_ONLY =
+            Metadata.Key.of("ridgeline-local-only", Metadata.ASCII_STRING_MARSHALLER);
+
     private final NodeContext node;
     private final ReadSettings settings;
-    private final LocalPartitions partitions;
-    private final ReadPlanner planner;
-    private final MergeContext merges;
+    private final ReadScope here;
+    private final ReadScope anywhere;
+    private final Fetcher fetcher;
     private final ReadIndexes readIndexes;
     private final UnreadResponses unreadResponses;
-    private final Executor executor;
+
     private final ShortReadsCall.Threads shortReadThreads;
+    private final ShortReadsCall.Threads fetchingThreads;
     private final BlockingCalls listings = new BlockingCalls("searches for streams", 2);
 
     /// @param remoteNodes the coordinators that are asked for read indexes
     /// @param unreadResponses shared by all calls of the node
     /// @param readAhead the memory for the pages that all merges keep
+    /// @param answersFetches tells whether a node runs a release that serves other nodes' reads
     public ReadService(
             NodeContext node,
             ReadSettings settings,
             RemoteNodes remoteNodes,
             UnreadResponses unreadResponses,
-            MemoryShare readAhead) {
+            MemoryShare readAhead,
+            Predicate<NodeId> answersFetches) {
         this.node = node;
         this.settings = settings;
         this.unreadResponses = unreadResponses;
-        partitions = new LocalPartitions(node);
-        planner = new ReadPlanner(partitions);
-        merges =
-                new MergeContext(
-                        partitions, node.time(), new MergeBuffers(readAhead), settings.pageBytes());
         readIndexes =
                 new ReadIndexes(
                         remoteNodes, ReadIndexes::submit, node.addresses(), settings.timeout());
-        executor = node.threads().pool("read", settings.threads());
+        fetcher = new Fetcher(node, readIndexes, answersFetches, settings.timeout());
+        MergeBuffers buffers = new MergeBuffers(readAhead);
+        here =
+                new ReadScope(
+                        new MergeContext(
+                                new LocalPartitions(node),
+                                node.time(),
+                                buffers,
+                                settings.pageBytes()),
+                        node.threads().pool("read", settings.threads()));
+        // A pool of their own, so that a node that does not answer delays no local read.
+        anywhere =
+                new ReadScope(
+                        new MergeContext(
+                                new LocalPartitions(node, fetcher),
+                                node.time(),
+                                buffers,
+                                settings.pageBytes()),
+                        node.threads().pool("fetch", Fetcher.THREADS));
+        fetchingThreads =
+                new ShortReadsCall.Threads(
+                        anywhere.executor(),
+                        settings.threads(),
+                        () -> false,
+                        new InlineReadPolicy(),
+                        System::nanoTime);
         // A pool of their own, so that long reads do not delay short ones.
         Executor shortReads = node.threads().pool("short-read", settings.threads());
         shortReadThreads =
@@ -79,64 +110,96 @@ public final class ReadService {
         return !node.hasPartitions() || !node.partitions().ofSlot(0).loop().isStorageRemote();
     }
 
+    /// Adds a partition of clients, before its loop serves it.
+    public void addPartition(Partition partition) {
+        fetcher.addPartition(partition);
+    }
+
+    /// {@return the scope of a call with these headers}
+    public ReadScope scope(Metadata headers) {
+        return headers.containsKey(LOCAL_ONLY)
+                        || !node.hasPartitions()
+                        || node.partitions().areAllHere()
+                ? here
+                : anywhere;
+    }
+
     /// {@return the listener for a `ReadStream` call}
     public ServerCall.Listener<ReadStreamRequest> readStream(
-            ServerCall<ReadStreamRequest, EncodedMessage> call, long callDeadlineNanos) {
-        return call(call, this::streamReading, callDeadlineNanos);
+            ServerCall<ReadStreamRequest, EncodedMessage> call,
+            ReadScope scope,
+            long callDeadlineNanos) {
+        return call(call, scope, this::streamReading, callDeadlineNanos);
     }
 
     /// {@return the listener for a `ReadPartition` call}
     public ServerCall.Listener<ReadPartitionRequest> readPartition(
-            ServerCall<ReadPartitionRequest, EncodedMessage> call, long callDeadlineNanos) {
+            ServerCall<ReadPartitionRequest, EncodedMessage> call,
+            ReadScope scope,
+            long callDeadlineNanos) {
         return call(
                 call,
-                (request, context) -> events(() -> planner.plan(request), context),
+                scope,
+                (request, context) ->
+                        events(() -> context.scope().planner().plan(request), context),
                 callDeadlineNanos);
     }
 
     /// {@return the listener for a `ReadAll` call}
     public ServerCall.Listener<ReadAllRequest> readAll(
-            ServerCall<ReadAllRequest, EncodedMessage> call, long callDeadlineNanos) {
+            ServerCall<ReadAllRequest, EncodedMessage> call,
+            ReadScope scope,
+            long callDeadlineNanos) {
         return call(
                 call,
-                (request, context) -> events(() -> planner.plan(request), context),
+                scope,
+                (request, context) ->
+                        events(() -> context.scope().planner().plan(request), context),
                 callDeadlineNanos);
     }
 
     /// {@return the listener for a `ReadQuery` call}
     public ServerCall.Listener<ReadQueryRequest> readQuery(
-            ServerCall<ReadQueryRequest, EncodedMessage> call, long callDeadlineNanos) {
-        return call(call, this::queryReading, callDeadlineNanos);
+            ServerCall<ReadQueryRequest, EncodedMessage> call,
+            ReadScope scope,
+            long callDeadlineNanos) {
+        return call(call, scope, this::queryReading, callDeadlineNanos);
     }
 
     /// {@return the listener for a `GetBounds` call}
     public ServerCall.Listener<GetBoundsRequest> getBounds(
-            ServerCall<GetBoundsRequest, EncodedMessage> call, long callDeadlineNanos) {
-        return call(call, this::boundsReading, callDeadlineNanos);
+            ServerCall<GetBoundsRequest, EncodedMessage> call,
+            ReadScope scope,
+            long callDeadlineNanos) {
+        return call(call, scope, this::boundsReading, callDeadlineNanos);
     }
 
     /// {@return the listener for a `GetEvent` call}
     public ServerCall.Listener<GetEventRequest> getEvent(
-            ServerCall<GetEventRequest, EncodedMessage> call, long callDeadlineNanos) {
-        return call(call, this::eventReading, callDeadlineNanos);
+            ServerCall<GetEventRequest, EncodedMessage> call,
+            ReadScope scope,
+            long callDeadlineNanos) {
+        return call(call, scope, this::eventReading, callDeadlineNanos);
     }
 
     /// {@return the listener for a `ShortReads` call}
-    public ServerCall.Listener<byte[]> shortReads(ServerCall<byte[], EncodedMessage> call) {
+    public ServerCall.Listener<byte[]> shortReads(
+            ServerCall<byte[], EncodedMessage> call, ReadScope scope) {
         CallAccess access = CallAccess.current();
         return new ShortReadsCall(
                         call,
-                        shortReadThreads,
+                        scope.equals(here) ? shortReadThreads : fetchingThreads,
                         unreadResponses,
-                        (read, wake) -> reading(read, access, wake))
+                        (read, wake) -> reading(read, scope, access, wake))
                 .start();
     }
 
-    private Reading reading(ShortRead read, CallAccess access, Runnable wake) {
+    private Reading reading(ShortRead read, ReadScope scope, CallAccess access, Runnable wake) {
         long millis = Integer.toUnsignedLong(read.getTimeoutMillis());
         long nanos = millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
         ReadContext context =
                 new ReadContext(
+                        scope,
                         access,
                         System.nanoTime() + Math.min(nanos, settings.timeout().toNanos()),
                         wake);
@@ -157,35 +220,36 @@ public final class ReadService {
         return events(
                 () -> {
                     context.access().requireStream(request.getStream());
-                    return planner.plan(request);
+                    return context.scope().planner().plan(request);
                 },
                 context);
     }
 
     private Reading queryReading(ReadQueryRequest request, ReadContext context) {
-        return events(() -> planner.plan(request), context);
+        return events(() -> context.scope().planner().plan(request), context);
     }
 
     private Reading events(Supplier<ReadPlan> plan, ReadContext context) {
-        return new EventsReading(readIndexes, merges, plan, context);
+        return new EventsReading(readIndexes, plan, context);
     }
 
     private Reading eventReading(GetEventRequest request, ReadContext context) {
-        return new EventLookupReading(request, readIndexes, partitions, context);
+        return new EventLookupReading(request, readIndexes, context.scope().partitions(), context);
     }
 
     private Reading boundsReading(GetBoundsRequest request, ReadContext context) {
-        return new BoundsReading(request, readIndexes, partitions, context);
+        return new BoundsReading(request, readIndexes, context.scope().partitions(), context);
     }
 
     private <Q> ReadCall<Q> call(
             ServerCall<Q, EncodedMessage> call,
+            ReadScope scope,
             BiFunction<Q, ReadContext, Reading> readings,
             long callDeadlineNanos) {
         long configured = System.nanoTime() + settings.timeout().toNanos();
         long deadlineNanos = configured - callDeadlineNanos < 0 ? configured : callDeadlineNanos;
         return new ReadCall<>(
-                call, executor, unreadResponses, settings.pageBytes(), readings, deadlineNanos);
+                call, scope, unreadResponses, settings.pageBytes(), readings, deadlineNanos);
     }
 
     /// {@return a page of the list of streams}
@@ -205,14 +269,9 @@ public final class ReadService {
         return settings;
     }
 
-    /// {@return the partitions that can be read}
+    /// {@return the partitions that can be read on this node}
     public LocalPartitions partitions() {
-        return partitions;
-    }
-
-    /// {@return the parts that all reads of several partitions share}
-    public MergeContext merges() {
-        return merges;
+        return here.partitions();
     }
 
     /// {@return the source of the positions up to which reads see partitions}
@@ -222,6 +281,6 @@ public final class ReadService {
 
     /// {@return the threads that may read from the disk}
     public Executor executor() {
-        return executor;
+        return here.executor();
     }
 }

@@ -133,7 +133,7 @@ final class BucketPartitions {
         if (!begun.isEmpty()) {
             // Readers move on to a child as soon as it has begun, so its state comes first.
             begun.forEach(Partition::onBegun);
-            begun.forEach(child -> child.parents().forEach(Partition::notifyListener));
+            begun.forEach(child -> child.parents().forEach(Partition::notifyListeners));
             begun.clear();
         }
     }
@@ -148,6 +148,6 @@ final class BucketPartitions {
                 partition.onOpened(bucket.open(partition.id()).reader());
             }
         }
-        partition.notifyListener();
+        partition.notifyListeners();
     }
 }

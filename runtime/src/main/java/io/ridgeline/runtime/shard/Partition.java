@@ -16,16 +16,17 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A partition as seen by readers and routing. Its state is a volatile field that only the shard's
 /// thread writes (R-PE-3).
-public final class Partition {
+public class Partition {
     /// Receives a call after new events were confirmed.
     public interface Listener {
-        /// Called on the shard's thread, so it must only schedule work.
+        /// Usually called on the shard's thread, so it must only schedule work.
         void onPublished(Partition partition);
     }
 
@@ -45,7 +46,7 @@ public final class Partition {
     /// The coordinator, if only other nodes have replicas and the cluster has a layout.
     private volatile @Nullable NodeId remoteCoordinator;
 
-    private Listener listener = partition -> {};
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private Consumer<KeyLock> lockResolver = lock -> {};
 
     /// The node to which the engine forwarded the last request, if only other nodes have replicas.
@@ -83,6 +84,13 @@ public final class Partition {
         this.id = id;
         this.loop = loop;
         this.replicas = List.of();
+    }
+
+    /// Creates a view of a partition that takes its state and its events from elsewhere.
+    ///
+    /// @param parents the same views of its parents
+    protected Partition(Partition original, List<Partition> parents) {
+        this(parents, original.id, original.slots, original.loop);
     }
 
     /// {@return a child that has not begun} Called on the shard's thread.
@@ -208,9 +216,9 @@ public final class Partition {
         return coordinator == null ? lastForwardedTo : coordinator;
     }
 
-    /// Sets the only listener. Called before the shard starts.
-    public void setListener(Listener only) {
-        listener = only;
+    /// Adds a listener. Called before the shard starts.
+    public void addListener(Listener listener) {
+        listeners.add(listener);
     }
 
     /// Sets the receiver of overdue locks, which must only schedule work. Called before the shard
@@ -270,7 +278,10 @@ public final class Partition {
         published = published.removed();
     }
 
-    void notifyListener() {
-        listener.onPublished(this);
+    /// Tells the listeners that there may be new events.
+    public void notifyListeners() {
+        for (Listener listener : listeners) {
+            listener.onPublished(this);
+        }
     }
 }

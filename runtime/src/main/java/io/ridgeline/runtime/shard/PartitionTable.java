@@ -112,4 +112,14 @@ public final class PartitionTable {
     public Collection<Partition> allIncludingSystem() {
         return partitions.values().stream().filter(Partition::hasBegun).toList();
     }
+
+    /// {@return whether this node serves reads of all partitions of clients}
+    public boolean areAllHere() {
+        for (Partition partition : partitions.headMap(ClusterLayout.SYSTEM).values()) {
+            if (partition.hasBegun() && !partition.servesReads()) {
+                return false;
+            }
+        }
+        return true;
+    }
 }

@@ -7,6 +7,7 @@ import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.StreamingCall;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.read.ReadPlan;
+import io.ridgeline.runtime.read.ReadScope;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSettings;
 import io.ridgeline.runtime.read.cursor.EventFilter;
@@ -54,12 +55,13 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> {
     SubscribeCall(
             ServerCall<SubscribeRequest, EncodedMessage> call,
             ReadService reads,
+            ReadScope scope,
             Subscriptions subscriptions,
             UnreadResponses unreadResponses) {
-        super(call, reads.executor(), unreadResponses);
-        this.partitions = reads.partitions();
+        super(call, scope.executor(), unreadResponses);
+        this.partitions = scope.partitions();
         this.settings = reads.settings();
-        this.merges = reads.merges();
+        this.merges = scope.merges();
         this.subscriptions = subscriptions;
         this.readIndexes = new CallReadIndexes(reads.readIndexes(), this::wake);
         // A second message, which the method does not allow, must be noticed.

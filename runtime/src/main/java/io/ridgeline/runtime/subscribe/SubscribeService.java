@@ -4,6 +4,7 @@ import io.grpc.ServerCall;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.ReadScope;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.wire.EncodedMessage;
 
@@ -23,8 +24,8 @@ public final class SubscribeService {
 
     /// {@return the listener for a `Subscribe` call}
     public ServerCall.Listener<SubscribeRequest> subscribe(
-            ServerCall<SubscribeRequest, EncodedMessage> call) {
-        return new SubscribeCall(call, reads, open, unreadResponses);
+            ServerCall<SubscribeRequest, EncodedMessage> call, ReadScope scope) {
+        return new SubscribeCall(call, reads, scope, open, unreadResponses);
     }
 
     /// {@return the open subscriptions}

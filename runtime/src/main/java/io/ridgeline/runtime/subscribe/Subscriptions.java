@@ -42,7 +42,7 @@ public final class Subscriptions {
     public void addPartition(Partition partition) {
         SubscriptionNotifier notifier = new SubscriptionNotifier(partition, executor);
         notifiers.put(partition.id(), notifier);
-        partition.setListener(notifier);
+        partition.addListener(notifier);
     }
 
     /// {@return the number of open subscriptions}

@@ -28,6 +28,7 @@ import io.ridgeline.runtime.call.ParsingCallHandler;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.layout.Routing;
 import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.read.ReadScope;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.subscribe.SubscribeService;
 import io.ridgeline.runtime.wire.ByteArrayMarshaller;
@@ -35,7 +36,6 @@ import io.ridgeline.runtime.wire.EncodedMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 
 /// The gRPC service for clients.
 ///
@@ -87,10 +87,14 @@ public final class EventStoreService implements BindableService {
         definition.bind(
                 EventStoreGrpc.getGetEventMethod(),
                 read(GetEventRequest.parser(), reads::getEvent));
-        definition.bind(EventStoreGrpc.getShortReadsMethod(), (call, _) -> reads.shortReads(call));
+        definition.bind(
+                EventStoreGrpc.getShortReadsMethod(),
+                (call, headers) -> reads.shortReads(call, reads.scope(headers)));
         definition.bind(
                 EventStoreGrpc.getSubscribeMethod(),
-                new ParsingCallHandler<>(SubscribeRequest.parser(), subscriptions::subscribe));
+                read(
+                        SubscribeRequest.parser(),
+                        (call, scope, _) -> subscriptions.subscribe(call, scope)));
         definition.bind(
                 EventStoreGrpc.getGetRoutingMethod(),
                 ParsingCallHandler.unary(
@@ -102,10 +106,20 @@ public final class EventStoreService implements BindableService {
         return definition.build();
     }
 
-    private static <Q extends MessageLite> ParsingCallHandler<Q> read(
-            Parser<Q> parser,
-            BiFunction<ServerCall<Q, EncodedMessage>, Long, ServerCall.Listener<Q>> calls) {
-        return new ParsingCallHandler<>(parser, call -> calls.apply(call, callDeadlineNanos()));
+    private <Q extends MessageLite> ServerCallHandler<byte[], EncodedMessage> read(
+            Parser<Q> parser, ReadMethod<Q> method) {
+        return (call, headers) ->
+                new ParsingCallHandler<>(
+                                parser,
+                                parsed ->
+                                        method.start(
+                                                parsed, reads.scope(headers), callDeadlineNanos()))
+                        .startCall(call, headers);
+    }
+
+    private interface ReadMethod<Q> {
+        ServerCall.Listener<Q> start(
+                ServerCall<Q, EncodedMessage> call, ReadScope scope, long deadlineNanos);
     }
 
     private static long callDeadlineNanos() {

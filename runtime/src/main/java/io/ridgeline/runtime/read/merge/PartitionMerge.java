@@ -104,7 +104,8 @@ public final class PartitionMerge implements AutoCloseable {
 
         @Override
         public MergeSource open(PartitionId id) {
-            PartitionReceiver receiver = receivers.apply(Objects.requireNonNull(table.get(id)));
+            PartitionReceiver receiver =
+                    receivers.apply(Objects.requireNonNull(context.partitions().find(id)));
             PartitionSource source = new PartitionSource(receiver, range.ordered());
             sources.put(id, source);
             noteHistory(id, receiver.cursor().history());

@@ -9,18 +9,52 @@ import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Slots;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the partitions of a read, and checks that this node can serve them. All methods throw
 /// [RefusedException] if it cannot. Thread-safe.
 public final class LocalPartitions {
     private final NodeContext context;
+    private final Replicas replicas;
 
-    /// @param context has the partitions
+    /// The replicas that a call may read.
+    public interface Replicas {
+        /// Only those of this node.
+        Replicas HERE =
+                new Replicas() {
+                    @Override
+                    public Partition of(Partition local) {
+                        return local;
+                    }
+
+                    @Override
+                    public void prepare(Collection<Partition> partitions) {}
+                };
+
+        /// {@return the call's view of a partition, always the same}
+        Partition of(Partition local);
+
+        /// Makes views readable if possible. May block on other nodes.
+        void prepare(Collection<Partition> partitions);
+    }
+
+    /// Finds only the replicas of this node.
     public LocalPartitions(NodeContext context) {
+        this(context, Replicas.HERE);
+    }
+
+    /// Finds the given replicas, which then count as local.
+    public LocalPartitions(NodeContext context, Replicas replicas) {
         this.context = context;
+        this.replicas = replicas;
+    }
+
+    /// {@return a partition of clients; null if there is none with this number}
+    public @Nullable Partition find(PartitionId id) {
+        Partition partition = table().get(id);
+        return partition == null ? null : replicas.of(partition);
     }
 
     /// {@return all partitions, unless the node is starting or stopping}
@@ -32,7 +66,7 @@ public final class LocalPartitions {
     /// {@return a partition of clients}
     public Partition partition(int number) {
         PartitionId id = new PartitionId(number);
-        Partition partition = table().get(id);
+        Partition partition = find(id);
         if (partition == null) {
             throw new RefusedException(PartitionRefusals.unknown(id));
         }
@@ -44,7 +78,9 @@ public final class LocalPartitions {
         if (partitionKey.isEmpty()) {
             throw RefusedException.invalid("partition_key", "is empty");
         }
-        KeyPartitions ofKey = new KeyPartitions(table().allOfSlot(Slots.slotOf(partitionKey)));
+        List<Partition> all = table().allOfSlot(Slots.slotOf(partitionKey));
+        all.replaceAll(replicas::of);
+        KeyPartitions ofKey = new KeyPartitions(all);
         requireLocal(ofKey.owner());
         for (Partition ancestor : ofKey.ancestors()) {
             lastSequenceOfEnded(requireReadable(ancestor));
@@ -61,15 +97,16 @@ public final class LocalPartitions {
     /// {@return the partitions with the given numbers, sorted and without duplicates; all
     /// partitions if the list is empty}
     public Collection<Partition> partitions(List<Integer> numbers) {
-        if (numbers.isEmpty()) {
-            return table().all();
-        }
-        SortedMap<PartitionId, Partition> selected = new TreeMap<>();
-        for (int number : numbers) {
-            Partition partition = partition(number);
-            selected.put(partition.id(), partition);
-        }
-        return selected.values();
+        List<Partition> selected =
+                numbers.isEmpty()
+                        ? table().all().stream().map(replicas::of).toList()
+                        : numbers.stream()
+                                .distinct()
+                                .map(this::partition)
+                                .sorted(Comparator.comparing(Partition::id))
+                                .toList();
+        replicas.prepare(selected);
+        return selected;
     }
 
     /// {@return the [#partitions] with the given numbers, which must have a replica here}
@@ -83,6 +120,7 @@ public final class LocalPartitions {
     ///
     /// @throws RefusedException if this node has no replica of it, or if it is being restored
     public Partition requireLocal(Partition partition) {
+        replicas.prepare(List.of(partition));
         if (!partition.hasBegun()) {
             throw new RefusedException(ReadRefusals.planned(partition.id()));
         } else if (!partition.servesReads()) {

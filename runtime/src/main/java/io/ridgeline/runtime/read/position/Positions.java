@@ -125,7 +125,7 @@ public final class Positions {
     private Partition partitionOf(PartitionPosition position, boolean isOfOriginal) {
         PartitionId id = new PartitionId(position.getPartition());
         PartitionTable table = partitions.table();
-        Partition partition = table.get(id);
+        Partition partition = partitions.find(id);
         if (partition != null) {
             return partition;
         } else if (isOfOriginal) {

@@ -28,6 +28,7 @@ import org.eclipse.microprofile.faulttolerance.exceptions.BulkheadException;
 import org.eclipse.microprofile.faulttolerance.exceptions.CircuitBreakerOpenException;
 import org.eclipse.microprofile.faulttolerance.exceptions.FaultToleranceException;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the position up to which a read may and must see a partition.
 ///
@@ -50,6 +51,12 @@ public final class ReadIndexes {
     private final Addresses addresses;
     private final Guard retries;
     private volatile boolean stopping;
+
+    /// A partition whose replica may be on another node.
+    public interface Elsewhere {
+        /// {@return the read index that the other node finds; null if the replica is here} Blocks.
+        @Nullable ReadIndex readIndex(Level level, long deadlineNanos);
+    }
 
     /// @param engine passes a request to the shard of its partition
     /// @param timeout the time for which a request is repeated at most
@@ -100,7 +107,11 @@ public final class ReadIndexes {
     /// @param reply called once, on any thread
     public void request(
             Partition partition, Level level, long deadlineNanos, Consumer<ReadIndex> reply) {
-        if (level instanceof Level.Session session && !stopping) {
+        ReadIndex fetched =
+                partition instanceof Elsewhere other ? other.readIndex(level, deadlineNanos) : null;
+        if (fetched != null) {
+            reply.accept(fetched);
+        } else if (level instanceof Level.Session session && !stopping) {
             requestSession(partition, session, deadlineNanos, reply);
         } else if (level instanceof Level.Linearizable && !stopping) {
             new LinearizableRequest(partition, level, deadlineNanos).run(reply);

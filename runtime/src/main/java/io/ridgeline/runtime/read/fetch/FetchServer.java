@@ -1,0 +1,207 @@
+package io.ridgeline.runtime.read.fetch;
+
+import io.ridgeline.engine.message.QueryCodec;
+import io.ridgeline.engine.request.ReadIndexRequest.Level;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.runtime.call.ReadFailures;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.fetch.FetchCodec.Kind;
+import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.read.position.LocalPartitions;
+import io.ridgeline.runtime.read.position.ReadIndex;
+import io.ridgeline.runtime.read.position.ReadIndexes;
+import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.codec.ByteReader;
+import io.ridgeline.spi.codec.ByteWriter;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EventLocation;
+import io.ridgeline.spi.storage.LogReader;
+import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.storage.Selection;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Answers the fetches of other nodes from the replicas of this one. Thread-safe.
+///
+/// A request is a [Kind] and its arguments. Those about one partition begin with its number, and
+/// those that read its log go on with the history and the last index. An answer is a flag for
+/// success, and then the result or an `Error` message.
+final class FetchServer {
+    /// Keeps an answer within the size of a message, unless it is a single transaction.
+    private static final int PAGE_BYTES_MAX = 256 << 10;
+
+    private final NodeContext context;
+    private final LocalPartitions partitions;
+    private final ReadIndexes readIndexes;
+    private final ViewPublisher views;
+
+    FetchServer(NodeContext context, ReadIndexes readIndexes, ViewPublisher views) {
+        this.context = context;
+        this.partitions = new LocalPartitions(context);
+        this.readIndexes = readIndexes;
+        this.views = views;
+    }
+
+    /// Writes the answer to a request. Blocks.
+    void answer(ByteReader in, ByteWriter out) {
+        ByteWriter result = new ByteWriter(256);
+        try {
+            write(Kind.values()[in.place(Kind.values().length)], in, result);
+            out.u8(1);
+            out.raw(result.finish());
+        } catch (RuntimeException e) {
+            out.u8(0);
+            out.raw(ByteBuffer.wrap(ReadFailures.report(e).toError().toByteArray()));
+        }
+    }
+
+    private void write(Kind kind, ByteReader in, ByteWriter out) {
+        if (kind == Kind.WATCH) {
+            context.requireNotStopping();
+            views.watch(new NodeId(in.string()), FetchCodec.list(in, FetchCodec::partition), out);
+            return;
+        }
+        Partition partition = partitions.requireReadable(partitions.partition(in.small()));
+        int history = in.small();
+        if (kind == Kind.READ_INDEX) {
+            writeReadIndex(partition, history, in, out);
+            return;
+        }
+        long lastIndex = in.size();
+        requireConfirmed(partition, history, lastIndex);
+        read(kind, partition.reader(), lastIndex, in, out);
+        // A log that was deleted for a rebuild meanwhile seems empty.
+        requireConfirmed(partition, history, lastIndex);
+    }
+
+    private static void requireConfirmed(Partition partition, int history, long lastIndex) {
+        PartitionView state = CallReadIndexes.readable(partition);
+        if (state.history() != history || state.watermark().index() < lastIndex) {
+            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+        }
+    }
+
+    private static void read(
+            Kind kind, LogReader reader, long lastIndex, ByteReader in, ByteWriter out) {
+        switch (kind) {
+            case ENTRIES -> writePage(reader.entries(in.size(), lastIndex, pageBytes(in)), out);
+            case TRANSACTIONS ->
+                    writePage(
+                            reader.transactions(
+                                    in.zigzag(),
+                                    FetchCodec.direction(in),
+                                    lastIndex,
+                                    pageBytes(in)),
+                            out);
+            case STREAM ->
+                    writePage(
+                            reader.stream(
+                                    FetchCodec.stream(in),
+                                    in.zigzag(),
+                                    FetchCodec.direction(in),
+                                    lastIndex,
+                                    pageBytes(in)),
+                            out);
+            case SELECT ->
+                    writePage(
+                            reader.select(
+                                    new Selection(in.strings(), QueryCodec.decode(in)),
+                                    in.zigzag(),
+                                    FetchCodec.direction(in),
+                                    lastIndex,
+                                    pageBytes(in)),
+                            out);
+            case SEARCH -> {
+                Search.Page page =
+                        reader.search(
+                                new Search(in.string(), QueryCodec.decode(in), in.zigzag()),
+                                lastIndex,
+                                pageBytes(in));
+                List<Entry> sent = writePage(page.candidates(), out);
+                boolean isWhole = sent.size() == page.candidates().size();
+                out.zigzag(
+                        isWhole
+                                ? page.lastSequence()
+                                : sent.getLast().transaction().lastSequence());
+                out.varint(page.examined());
+                out.u8(isWhole && page.isLast() ? 1 : 0);
+            }
+            case EVENT -> {
+                Optional<EventLocation> found =
+                        in.flag()
+                                ? reader.event(in.string(), in.uuid(), lastIndex)
+                                : reader.event(in.uuid(), lastIndex);
+                FetchCodec.optional(
+                        found.orElse(null),
+                        out,
+                        (location, _) -> {
+                            FetchCodec.entry(location.entry(), out);
+                            out.varint(location.place());
+                        });
+            }
+            case FIRST_VERSIONS ->
+                    FetchCodec.list(
+                            reader.firstVersions(
+                                            Set.copyOf(FetchCodec.list(in, FetchCodec::stream)),
+                                            lastIndex)
+                                    .entrySet(),
+                            out,
+                            (first, _) -> {
+                                FetchCodec.stream(first.getKey(), out);
+                                out.varint(first.getValue());
+                            });
+            case WATCH, READ_INDEX -> throw new IllegalArgumentException("not a read: " + kind);
+        }
+    }
+
+    private static int pageBytes(ByteReader in) {
+        return Math.min(in.small(), PAGE_BYTES_MAX);
+    }
+
+    /// Leaves out a large transaction at the end of a page, which becomes the next page.
+    ///
+    /// @return the entries that were written
+    private static List<Entry> writePage(List<Entry> page, ByteWriter out) {
+        boolean isTooLarge =
+                page.size() > 1
+                        && page.stream().mapToLong(Entry::lengthBytes).sum() > 2L * PAGE_BYTES_MAX;
+        List<Entry> sent = isTooLarge ? page.subList(0, page.size() - 1) : page;
+        FetchCodec.list(sent, out, FetchCodec::entry);
+        return sent;
+    }
+
+    private void writeReadIndex(Partition partition, int history, ByteReader in, ByteWriter out) {
+        long timeoutNanos = in.size();
+        Level level =
+                in.flag()
+                        ? new Level.Session(history, in.zigzag())
+                        : new Level.Linearizable(in.flag() ? in.string() : null);
+        CompletableFuture<ReadIndex> found = new CompletableFuture<>();
+        readIndexes.request(
+                partition,
+                level,
+                System.nanoTime() + timeoutNanos,
+                index -> ReadIndexes.afterPublishing(partition, () -> found.complete(index)));
+        // A shard that has stopped does not answer.
+        ReadIndex stopped = new ReadIndex.Refused(ReadRefusals.unreadable(partition.id()));
+        switch (found.completeOnTimeout(
+                        stopped, timeoutNanos + TimeUnit.SECONDS.toNanos(1), TimeUnit.NANOSECONDS)
+                .join()) {
+            case ReadIndex.Refused(Refusal why) -> throw new RefusedException(why);
+            case ReadIndex.UpTo upTo -> {
+                views.write(List.of(partition), out);
+                out.varint(upTo.index());
+                out.zigzag(upTo.lastSequence());
+                FetchCodec.optional(upTo.end(), out, FetchCodec::end);
+            }
+        }
+    }
+}
