@@ -11,6 +11,7 @@ import io.ridgeline.api.v1.StreamCondition;
 import io.ridgeline.client.internal.EncodedAppend;
 import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.FailureException;
+import io.ridgeline.client.internal.OrdinalLayout;
 import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.QueriedPlaces;
 import io.ridgeline.client.internal.Slots;
@@ -53,6 +54,7 @@ public final class Append {
     private @Nullable String partitionKey;
     private @Nullable Duration timeout;
     private String traceparent = "";
+    private long afterOrdinal;
     private io.ridgeline.api.v1.@Nullable Trim trim;
 
     Append(RidgelineClient client, String stream) {
@@ -140,6 +142,18 @@ public final class Append {
         events.add(event);
         streamOfEvent.add(streamBytes);
         severalStreams |= !stream.equals(firstStream);
+        return this;
+    }
+
+    /// Places the events after one that another client has written or read, in the [cluster
+    /// order][Read#ordered]. The events that this client has written or read need no such call. Of
+    /// several calls, the highest ordinal counts.
+    ///
+    /// @param ordinal a [RecordedEvent#ordinal] or [AppendResult#lastOrdinal] of this cluster; one
+    ///   that lies more than a minute in the future is refused
+    /// @throws IllegalArgumentException if it is negative
+    public Append after(long ordinal) {
+        afterOrdinal = Math.max(afterOrdinal, OrdinalLayout.checked(ordinal));
         return this;
     }
 
@@ -285,6 +299,7 @@ public final class Append {
         AppendRequest.Builder request =
                 AppendRequest.newBuilder()
                         .setTimeoutMillis(timeoutMillis)
+                        .setAfterOrdinal(Math.max(afterOrdinal, client.highestOrdinal()))
                         .setTraceparent(traceparent);
         if (partitionKey != null) {
             request.setPartitionKeyBytes(ByteString.copyFrom(Utf8.encode(partitionKey)));

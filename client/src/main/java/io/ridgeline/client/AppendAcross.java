@@ -2,13 +2,16 @@ package io.ridgeline.client;
 
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendAcrossResponse;
+import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.client.internal.FeedFactory;
 import io.ridgeline.client.internal.NodeSelector;
+import io.ridgeline.client.internal.OrdinalLayout;
 import io.ridgeline.client.internal.PositionCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// A transaction over several partition keys: either all of its parts take effect, or none, and all
 /// their conditions hold at one moment.
@@ -25,6 +28,7 @@ public final class AppendAcross {
     private final FeedFactory feeds;
     private final List<Append> parts;
     private final AppendAcrossRequest request;
+    private final AtomicLong afterOrdinal = new AtomicLong();
 
     /// The result of a transaction that took effect.
     ///
@@ -35,6 +39,12 @@ public final class AppendAcross {
         public Result {
             parts = List.copyOf(parts);
         }
+
+        /// {@return the highest [AppendResult#lastOrdinal] of the parts} Each part has its own
+        /// commit time.
+        public long lastOrdinal() {
+            return parts.stream().mapToLong(AppendResult::lastOrdinal).max().orElse(0);
+        }
     }
 
     AppendAcross(FeedFactory feeds, List<Append> parts) {
@@ -44,6 +54,14 @@ public final class AppendAcross {
                 AppendAcrossRequest.newBuilder()
                         .addAllParts(parts.stream().map(Append::toPart).toList())
                         .build();
+    }
+
+    /// Places all parts after an event, like [Append#after].
+    ///
+    /// @throws IllegalArgumentException if the ordinal is negative
+    public AppendAcross after(long ordinal) {
+        afterOrdinal.accumulateAndGet(OrdinalLayout.checked(ordinal), Math::max);
+        return this;
     }
 
     /// Sends the transaction and waits until all parts are on stable storage. Fails like
@@ -60,7 +78,7 @@ public final class AppendAcross {
         return feeds.unaryCalls()
                 .command(
                         EventStoreGrpc.getAppendAcrossMethod(),
-                        request,
+                        requestAfterCauses(),
                         NodeSelector.forWrite(
                                 feeds.nodes(),
                                 feeds.refresher(),
@@ -75,7 +93,19 @@ public final class AppendAcross {
                 });
     }
 
+    /// A cause of one part is a cause of all.
+    private AppendAcrossRequest requestAfterCauses() {
+        long after =
+                request.getPartsList().stream()
+                        .mapToLong(AppendRequest::getAfterOrdinal)
+                        .reduce(Math.max(afterOrdinal.get(), feeds.session().ordinal()), Math::max);
+        AppendAcrossRequest.Builder caused = request.toBuilder();
+        caused.getPartsBuilderList().forEach(part -> part.setAfterOrdinal(after));
+        return caused.build();
+    }
+
     private Result result(AppendAcrossResponse response) {
+        feeds.session().noteOrdinal(response.getLastOrdinal());
         response.getPosition().getPartitionsList().forEach(feeds.session()::note);
         List<AppendResult> results = new ArrayList<>();
         for (int i = 0; i < response.getPartsCount(); i++) {

@@ -4,7 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.PartitionPosition;
+import io.ridgeline.client.internal.Micros;
+import io.ridgeline.client.internal.OrdinalLayout;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +60,18 @@ public final class AppendResult {
     /// {@return the sequence of the last event}
     public long lastSequence() {
         return response().getPosition().getSequence();
+    }
+
+    /// {@return the [ordinal][RecordedEvent#ordinal] of the last event, which other clients can
+    /// pass to [Append#after]}
+    public long lastOrdinal() {
+        long ordinal = response().getLastOrdinal();
+        return ordinal == 0 ? OrdinalLayout.untimed(partition(), lastSequence()) : ordinal;
+    }
+
+    /// {@return the [commit time][RecordedEvent#commitTime] of the last event}
+    public Optional<Instant> commitTime() {
+        return Micros.toOptional(OrdinalLayout.commitMicros(response().getLastOrdinal()));
     }
 
     /// {@return the versions of the events in each stream, in the order in which the streams first

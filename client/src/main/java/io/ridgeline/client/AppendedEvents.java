@@ -1,6 +1,7 @@
 package io.ridgeline.client;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.ridgeline.client.internal.OrdinalLayout;
 import io.ridgeline.client.internal.PositionCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,8 @@ final class AppendedEvents {
         List<RecordedEvent> recorded = new ArrayList<>(events.size());
         long firstVersion = result.lastVersion() + 1 - events.size();
         for (EventData event : events) {
+            long ordinal =
+                    OrdinalLayout.ofEvent(result.lastOrdinal(), events.size(), recorded.size());
             var message =
                     io.ridgeline.api.v1.RecordedEvent.newBuilder()
                             .setId(PositionCodec.encode(event.id()))
@@ -28,6 +31,8 @@ final class AppendedEvents {
                             .setPartition(result.partition())
                             .setHistory(result.history())
                             .setSequence(result.firstSequence() + recorded.size())
+                            .setOrdinal(ordinal)
+                            .setCommitMicros(OrdinalLayout.commitMicros(ordinal))
                             .setType(event.type())
                             .setContentType(
                                     event.contentType().equals(JSON) ? "" : event.contentType())

@@ -26,6 +26,21 @@ public interface EventHandler {
     /// @param position the position to resume from
     default void onCheckpoint(Position position) {}
 
+    /// Handles a checkpoint of an [ordered][SubscriptionBuilder#ordered] subscription to
+    /// [Source#all]: the place after the events so far. Called at the start, after each batch of
+    /// events, and after events that did not match. Use it like [#onCheckpoint], which is called
+    /// too. Unlike a [Position], it does not grow with the number of partitions.
+    ///
+    /// @param checkpoint for [SubscriptionBuilder#fromCheckpoint]; safe to use in URLs
+    default void onOpaqueCheckpoint(String checkpoint) {}
+
+    /// Called when partitions have held up an [ordered][SubscriptionBuilder#ordered] subscription
+    /// for seconds, usually because they have no quorum, and again when that changes. The
+    /// subscription continues by itself.
+    ///
+    /// @param partitions their numbers; empty once it continues
+    default void onStalled(List<Integer> partitions) {}
+
     /// Called when all events that existed at the start have been delivered, and new ones follow.
     /// May be called again after a lost connection, a split or a merge.
     ///

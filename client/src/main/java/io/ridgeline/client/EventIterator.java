@@ -11,6 +11,8 @@ import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.client.internal.Cursor;
 import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.Feed;
+import io.ridgeline.client.internal.OrderedFeed;
+import io.ridgeline.client.internal.OrderedPlace;
 import io.ridgeline.client.internal.QueriedPlaces;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
@@ -106,6 +108,7 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
                     return event;
                 }
             }
+            endMessage();
             if (cursor.isExhausted()) {
                 return null;
             }
@@ -118,11 +121,54 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
         }
     }
 
+    /// Moves an ordered read to the end of the current message, unless it has more events.
+    private void endMessage() {
+        OrderedPlace order = cursor.order();
+        ProtoReader current = reader;
+        byte[] bytes = message;
+        if (order == null || current == null || bytes == null) {
+            return;
+        }
+        ProtoReader rest = new ProtoReader(bytes, current.position(), bytes.length);
+        for (int field = rest.field(); field != 0; field = rest.field()) {
+            if (field == EVENTS_FIELD_NUMBER) {
+                return;
+            }
+            rest.skip();
+        }
+        order.onMessageEnd(
+                OrderedFeed.checkpointOf(bytes, ReadResponse.OPAQUE_CHECKPOINT_FIELD_NUMBER));
+    }
+
+    /// {@return the place of an [ordered][Read#ordered] read after the last event that was
+    /// returned} Pass it to [Read#fromCheckpoint] or [SubscriptionBuilder#fromCheckpoint]. It is
+    /// short, and safe to use in URLs.
+    ///
+    /// @throws IllegalStateException unless this is an ordered read of [Source#all] to which a
+    ///   server has answered, or between a [#hasNext] that has found an event, and its [#next]
+    public String checkpoint() {
+        OrderedPlace order = cursor.order();
+        if (order == null || !order.hasCheckpoint()) {
+            throw new IllegalStateException(
+                    "only an ordered read of Source.all() has a checkpoint, once it has begun");
+        } else if (next != null) {
+            throw new IllegalStateException("take the next event before asking for the checkpoint");
+        }
+        endMessage();
+        return order.checkpoint();
+    }
+
     /// {@return the position of the last event that was returned} At the end of a read of
     /// [Source#key], it is the end of the range that was searched, for [Append#expectNone].
     ///
-    /// @throws IllegalStateException between a [#hasNext] that has found an event, and its [#next]
+    /// @throws IllegalStateException between a [#hasNext] that has found an event, and its [#next];
+    ///   and if a read of [Source#all] goes backward, or began at a checkpoint, an ordinal or a
+    ///   time
     public Position position() {
+        if (!cursor.isAnchored()) {
+            throw new IllegalStateException(
+                    "this read has no position in each partition: use checkpoint()");
+        }
         if (next != null) {
             throw new IllegalStateException("take the next event before asking for the position");
         }

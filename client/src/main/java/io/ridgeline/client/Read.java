@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.Direction;
 import io.ridgeline.api.v1.Filter;
+import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadQueryRequest;
@@ -13,16 +14,17 @@ import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.Feed;
 import io.ridgeline.client.internal.FeedFactory;
+import io.ridgeline.client.internal.Micros;
+import io.ridgeline.client.internal.OrderedPlace;
 import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.Slots;
 import io.ridgeline.client.internal.Utf8;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.Spliterator;
 import java.util.Spliterators;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -40,6 +42,11 @@ public final class Read {
     private final Filter.Builder filter = Filter.newBuilder();
     private @Nullable Long from;
     private @Nullable Position after;
+    private boolean ordered;
+
+    /// The start in the cluster order, given whether the read goes backward.
+    private @Nullable Function<Boolean, OrderStart> orderStart;
+
     private long limit = -1;
     private boolean backward;
     private Consistency consistency = Consistency.SESSION;
@@ -57,7 +64,8 @@ public final class Read {
     /// @throws IllegalStateException for [Source#all], which needs [#after]
     public Read from(long first) {
         if (source instanceof Source.Everything) {
-            throw new IllegalStateException("all partitions have no common number: use after()");
+            throw new IllegalStateException(
+                    "all partitions have no common sequence: use after() or afterOrdinal()");
         }
         if (first < 0) {
             throw new IllegalArgumentException("from " + first + " is below 0");
@@ -73,7 +81,62 @@ public final class Read {
     public Read after(Position position) {
         after = position;
         from = null;
+        orderStart = null;
         return this;
+    }
+
+    /// Guarantees the *cluster order* for [Source#all]: that of the
+    /// [ordinals][RecordedEvent#ordinal]. It is the same for all ordered readers, and has causes
+    /// before their effects. Other sources always have this order.
+    ///
+    /// The read waits for the coordinators of all partitions, and fails with
+    /// [ErrorCode#QUORUM_UNAVAILABLE] if one does not answer. It fails with
+    /// [ErrorCode#UPGRADE_REQUIRED] until the upgrade from release 7dbcdf86 is finished.
+    public Read ordered() {
+        ordered = source instanceof Source.Everything;
+        return this;
+    }
+
+    /// Continues an [#ordered] read or subscription. A [#backward] read begins with the last event
+    /// before the checkpoint. Implies [#ordered].
+    ///
+    /// @param checkpoint from [EventIterator#checkpoint] or [EventHandler#onOpaqueCheckpoint];
+    ///   empty for the beginning. Other clusters refuse it with [ErrorCode#HISTORY_MISMATCH]
+    /// @throws IllegalStateException unless the source is [Source#all]
+    public Read fromCheckpoint(String checkpoint) {
+        return startAt(isBackward -> OrderedPlace.atCheckpoint(checkpoint, isBackward));
+    }
+
+    /// Starts with the first event above an ordinal, or [#backward] with the first one below it.
+    /// Implies [#ordered].
+    ///
+    /// @param ordinal at least 0. Unlike a checkpoint, it is not checked against the cluster and
+    ///   its history
+    /// @throws IllegalStateException unless the source is [Source#all]
+    public Read afterOrdinal(long ordinal) {
+        OrderStart start = OrderedPlace.atOrdinal(ordinal);
+        return startAt(isBackward -> start);
+    }
+
+    /// Starts with the first event that was [committed][RecordedEvent#commitTime] at or after a
+    /// time, or [#backward] with the last one at or before it. Unlike [#since], this needs no scan.
+    /// Implies [#ordered].
+    ///
+    /// @param time precise to 32 µs. Events without a commit time count as earlier than any time
+    /// @throws IllegalStateException unless the source is [Source#all]
+    public Read fromTime(Instant time) {
+        OrderStart start = OrderedPlace.atTime(time);
+        return startAt(isBackward -> start);
+    }
+
+    private Read startAt(Function<Boolean, OrderStart> start) {
+        if (!(source instanceof Source.Everything)) {
+            throw new IllegalStateException(
+                    "only Source.all() starts at a checkpoint, an ordinal or a time: use from() or after()");
+        }
+        orderStart = start;
+        after = null;
+        return ordered();
     }
 
     /// Returns only streams with this prefix. Several prefixes are alternatives.
@@ -113,9 +176,7 @@ public final class Read {
     ///
     /// @param time compared to the microsecond
     public Read since(Instant time) {
-        filter.setCreatedFromMicros(
-                TimeUnit.MICROSECONDS.convert(
-                        Duration.ofSeconds(time.getEpochSecond(), time.getNano())));
+        filter.setCreatedFromMicros(Micros.of(time));
         return this;
     }
 
@@ -130,15 +191,16 @@ public final class Read {
         return this;
     }
 
-    /// Returns the newest events first, from the end or from [#from].
+    /// Returns the newest events first, from the end or from the start that was set. For
+    /// [Source#all], it implies [#ordered].
     ///
-    /// @throws IllegalStateException for [Source#all] and [Source#key]
+    /// @throws IllegalStateException for [Source#key]
     public Read backward() {
-        if (source instanceof Source.Everything || source instanceof Source.OneKey) {
-            throw new IllegalStateException("a key or all partitions can only be read forward");
+        if (source instanceof Source.OneKey) {
+            throw new IllegalStateException("a key can only be read forward");
         }
         backward = true;
-        return this;
+        return ordered();
     }
 
     /// Includes all events that anyone has successfully appended before the read began.
@@ -177,7 +239,10 @@ public final class Read {
         } catch (FailureException e) {
             throw RidgelineException.of(e.failure());
         }
-        Cursor cursor = new Cursor(feeds.session(), source, from, begin, backward, !isFiltered());
+        Cursor cursor =
+                ordered
+                        ? orderedCursor(begin)
+                        : new Cursor(feeds.session(), source, from, begin, backward, !isFiltered());
         // The feed requests the events that the iterator still needs, and the iterator reads the
         // feed.
         EventIterator[] self = new EventIterator[1];
@@ -199,6 +264,13 @@ public final class Read {
                         false);
         self[0] = new EventIterator(feed, cursor, limit);
         return self[0];
+    }
+
+    private Cursor orderedCursor(Position begin) {
+        OrderStart start =
+                orderStart == null ? OrderStart.getDefaultInstance() : orderStart.apply(backward);
+        boolean hasPosition = !backward && start.equals(OrderStart.getDefaultInstance());
+        return Cursor.ordered(feeds.session(), hasPosition ? begin : null, start, backward);
     }
 
     /// {@return the events as a sequential stream} Close it, unless you read it to its end.
@@ -285,10 +357,16 @@ public final class Read {
         ReadAllRequest.Builder request =
                 ReadAllRequest.newBuilder()
                         .setFilter(filter)
-                        .setAfter(PositionCodec.encode(cursor.position()))
                         .setConsistency(consistency)
                         .setVisible(PositionCodec.encode(visible))
                         .addAllPartitions(partitions);
+        OrderedPlace order = cursor.order();
+        if (order != null) {
+            request.setOrdered(true).setDirection(direction).setStart(order.start());
+        }
+        if (order == null || !order.hasCheckpoint()) {
+            request.setAfter(PositionCodec.encode(cursor.position()));
+        }
         if (remaining >= 0) {
             request.setLimit(remaining);
         }

@@ -1,12 +1,14 @@
 package io.ridgeline.client;
 
 import static io.ridgeline.api.v1.RecordedEvent.AFTER_GAP_FIELD_NUMBER;
+import static io.ridgeline.api.v1.RecordedEvent.COMMIT_MICROS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.CONTENT_TYPE_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.CREATED_MICROS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.DATA_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.HISTORY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.ID_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.METADATA_FIELD_NUMBER;
+import static io.ridgeline.api.v1.RecordedEvent.ORDINAL_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.PARTITION_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.PARTITION_KEY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.RecordedEvent.SCHEMA_ID_FIELD_NUMBER;
@@ -22,12 +24,15 @@ import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.client.internal.Cursor;
 import io.ridgeline.client.internal.Failure;
+import io.ridgeline.client.internal.Micros;
+import io.ridgeline.client.internal.OrdinalLayout;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /// A stored event. Immutable.
@@ -36,6 +41,7 @@ import java.util.UUID;
 /// To keep a few events for long, [#detach] them.
 public final class RecordedEvent {
     private static final String SKIPPED = "$skipped";
+    private static final String GIVEN_UP = "$given-up";
 
     private final byte[] message;
     private final int offset;
@@ -54,6 +60,8 @@ public final class RecordedEvent {
     private long version;
     private long sequence;
     private long createdMicros;
+    private long ordinal;
+    private long commitMicros;
     private int partition;
     private int schemaId;
     private int history;
@@ -96,6 +104,8 @@ public final class RecordedEvent {
                     reader.skip();
                 }
                 case CREATED_MICROS_FIELD_NUMBER -> createdMicros = reader.number();
+                case ORDINAL_FIELD_NUMBER -> ordinal = reader.number();
+                case COMMIT_MICROS_FIELD_NUMBER -> commitMicros = reader.number();
                 case SCHEMA_ID_FIELD_NUMBER -> schemaId = (int) reader.number();
                 case PARTITION_KEY_FIELD_NUMBER -> partitionKey = range(reader);
                 case AFTER_GAP_FIELD_NUMBER -> afterGap = reader.number() != 0;
@@ -131,7 +141,12 @@ public final class RecordedEvent {
         if (afterGap) {
             cursor.expectGap();
         }
-        return cursor.accept(partition, history, sequence, version);
+        boolean isNew = cursor.accept(partition, history, sequence, version);
+        // The placeholder of a lost event follows the event before it, whatever its ordinal.
+        if (isNew && !((int) type == GIVEN_UP.length() && type().equals(GIVEN_UP))) {
+            cursor.onOrdinal(ordinal());
+        }
+        return isNew;
     }
 
     /// {@return whether the server has omitted events just before this one}
@@ -171,6 +186,22 @@ public final class RecordedEvent {
     /// {@return the sequence in the partition, from 0} Only trims leave gaps.
     public long sequence() {
         return index().sequence;
+    }
+
+    /// {@return the place in the [cluster order][Read#ordered]} It is unique in the cluster, not
+    /// negative, and above the ordinals of the event's causes. Ordinals have gaps.
+    ///
+    /// An event without a [#commitTime] has the ordinal `partition << 36 | sequence`, which is
+    /// below those of all events with one.
+    public long ordinal() {
+        return index().ordinal == 0 ? OrdinalLayout.untimed(partition, sequence) : ordinal;
+    }
+
+    /// {@return the time that the server gave the event, precise to 32 µs} Unlike [#created], it
+    /// never falls in the cluster order. It is empty for events that were appended before the
+    /// upgrade from release 7dbcdf86 was finished.
+    public Optional<Instant> commitTime() {
+        return Micros.toOptional(index().commitMicros);
     }
 
     /// {@return the history of the partition that it was read from}
@@ -266,9 +297,7 @@ public final class RecordedEvent {
 
     /// {@return the time at which the event happened, to the microsecond}
     public Instant created() {
-        long micros = index().createdMicros;
-        return Instant.ofEpochSecond(
-                Math.floorDiv(micros, 1_000_000L), Math.floorMod(micros, 1_000_000L) * 1_000L);
+        return Micros.toInstant(index().createdMicros);
     }
 
     /// {@return the schema of the data in a registry; 0 for none}

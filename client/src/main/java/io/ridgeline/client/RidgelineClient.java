@@ -25,6 +25,7 @@ import io.ridgeline.client.internal.EventLookup;
 import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.FeedFactory;
 import io.ridgeline.client.internal.InFlightLimit;
+import io.ridgeline.client.internal.LocalOnly;
 import io.ridgeline.client.internal.MemberCalls;
 import io.ridgeline.client.internal.Node;
 import io.ridgeline.client.internal.NodeSelector;
@@ -60,7 +61,7 @@ import org.jspecify.annotations.Nullable;
 ///     try (var events = client.read(Source.stream("orders-42")).stream()) {
 ///         events.forEach(it -> System.out.println(it.type() + " " + it.dataText()));
 ///     }
-///     client.subscribe(Source.all()).start(event -> project(event));
+///     client.subscribe(Source.all()).ordered().start(event -> project(event));
 /// }
 /// ```
 ///
@@ -78,6 +79,9 @@ import org.jspecify.annotations.Nullable;
 ///         .event("OrderPaid", json)
 ///         .send();
 /// ```
+///
+/// In the [cluster order][Read#ordered], its appends follow all events that it has written or read
+/// before, whatever the clocks of the nodes say.
 ///
 /// The client belongs to the cluster of the first server that answers, and never writes to another
 /// one. It ignores addresses that turn out to lead elsewhere. If none is left, calls fail with
@@ -152,6 +156,7 @@ public final class RidgelineClient implements AutoCloseable {
                                 cluster.interceptor(
                                         () -> self[0].isOfAnotherCluster(System.nanoTime())))
                         .intercept(calls)
+                        .intercept(new LocalOnly())
                         .intercept(MemberCalls.interceptor())
                         .eventLoopGroup(group)
                         // A class would be instantiated by reflection, which native executables
@@ -303,6 +308,7 @@ public final class RidgelineClient implements AutoCloseable {
                         throw RidgelineException.translate(failed);
                     }
                     return found.map(event -> {
+                        feeds.session().noteOrdinal(event.getOrdinal());
                         byte[] bytes = event.toByteArray();
                         return new RecordedEvent(bytes, 0, bytes.length);
                     });
@@ -404,6 +410,11 @@ public final class RidgelineClient implements AutoCloseable {
 
     AppendQueue appends() {
         return appends;
+    }
+
+    /// {@return the highest ordinal that this client has written or read; 0 for none}
+    long highestOrdinal() {
+        return feeds.session().ordinal();
     }
 
     Duration timeout() {

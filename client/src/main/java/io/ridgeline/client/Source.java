@@ -35,8 +35,9 @@ public sealed interface Source {
         return new OnePartition(partition);
     }
 
-    /// {@return all events, ordered within each partition, but not between partitions} The children
-    /// of a split or merge follow their parents, so each key keeps its order.
+    /// {@return all events, merged by commit time} Each key keeps its order, also through splits
+    /// and merges. The newest events of different partitions can be out of order, unless the reader
+    /// asks for [the cluster order][Read#ordered].
     static Source all() {
         return Everything.INSTANCE;
     }

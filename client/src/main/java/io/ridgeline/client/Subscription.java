@@ -8,6 +8,8 @@ import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.client.internal.Cursor;
 import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.Feed;
+import io.ridgeline.client.internal.OrderedFeed;
+import io.ridgeline.client.internal.OrderedPlace;
 import io.ridgeline.client.internal.PositionCodec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,12 +38,20 @@ public final class Subscription implements AutoCloseable {
     /// Completes once `position` is one to resume from, or the subscription has ended without one.
     private final CompletableFuture<Boolean> hasPosition = new CompletableFuture<>();
 
+    /// Completes like `hasPosition`, for `checkpoint`.
+    private final CompletableFuture<Boolean> hasCheckpoint = new CompletableFuture<>();
+
+    private final StallReports stalls;
+    private volatile String checkpoint = "";
     private volatile Position position;
     private volatile boolean closing;
     private volatile @Nullable Thread runner;
 
     /// Whether the handler needs no notice of a trim before the next event.
     private boolean knowsOfGap;
+
+    /// Whether events were withheld from the handler, because the subscription is closing.
+    private boolean isUndelivered;
 
     /// The number of events after which the subscription ends.
     private long remaining;
@@ -71,6 +81,7 @@ public final class Subscription implements AutoCloseable {
         this.feed = feed;
         this.cursor = cursor;
         this.handler = handler;
+        this.stalls = new StallReports(feed, handler);
         this.timeout = timeout;
         this.remaining = limit;
         this.position = cursor.position();
@@ -104,6 +115,7 @@ public final class Subscription implements AutoCloseable {
             done.completeExceptionally(e);
         } finally {
             hasPosition.complete(false);
+            hasCheckpoint.complete(false);
         }
     }
 
@@ -116,10 +128,20 @@ public final class Subscription implements AutoCloseable {
         }
         if (field == SubscribeFrame.EVENTS_FIELD_NUMBER) {
             int length = reader.size();
-            onEvents(bytes, new ProtoReader(bytes, reader.position(), reader.position() + length));
+            stalls.onProgress();
+            boolean isWhole =
+                    onEvents(
+                            bytes,
+                            new ProtoReader(bytes, reader.position(), reader.position() + length));
+            moveCheckpoint(
+                    isWhole
+                            ? OrderedFeed.checkpointOf(
+                                    bytes, SubscribeFrame.OPAQUE_CHECKPOINT_FIELD_NUMBER)
+                            : "");
             return remaining > 0;
         }
         SubscribeFrame frame = SubscribeFrame.parseFrom(ByteString.copyFrom(bytes));
+        moveCheckpoint(frame.getOpaqueCheckpoint());
         if (frame.getCheckpoint().getAfterGap() || frame.getCaughtUp().getAfterGap()) {
             cursor.expectGap();
             onGap();
@@ -141,10 +163,34 @@ public final class Subscription implements AutoCloseable {
                 yield true;
             }
             case PARTITION_ENDED -> onEnded(frame.getPartitionEnded());
-            case HEARTBEAT -> true;
+            case HEARTBEAT -> {
+                stalls.onHeartbeat(
+                        frame.getHeartbeat().getStalledPartitionsList(), System.nanoTime());
+                yield true;
+            }
             case EVENTS, FRAME_NOT_SET ->
                     throw new MalformedProtoException("a frame of an unknown kind, field " + field);
         };
+    }
+
+    /// Hands out the place of an ordered subscription after a frame.
+    ///
+    /// @param ofFrame the checkpoint of the frame; empty if the limit has cut off its events
+    private void moveCheckpoint(String ofFrame) {
+        OrderedPlace order = cursor.order();
+        if (order == null || isUndelivered) {
+            return;
+        }
+        if (!ofFrame.isEmpty()) {
+            order.onMessageEnd(ofFrame);
+        }
+        String moved = order.checkpoint();
+        if (!moved.equals(checkpoint)) {
+            checkpoint = moved;
+            hasCheckpoint.complete(true);
+            stalls.onProgress();
+            handler.onOpaqueCheckpoint(moved);
+        }
     }
 
     /// @return whether the subscription continues with the children
@@ -158,9 +204,11 @@ public final class Subscription implements AutoCloseable {
         return false;
     }
 
-    private void onEvents(byte[] bytes, ProtoReader reader) {
+    /// @return false if the limit has cut off events
+    private boolean onEvents(byte[] bytes, ProtoReader reader) {
         List<RecordedEvent> events = new ArrayList<>();
-        for (int field = reader.field(); field != 0 && remaining > 0; field = reader.field()) {
+        int field = reader.field();
+        for (; field != 0 && remaining > 0; field = reader.field()) {
             if (field == SubscribeFrame.Events.EVENTS_FIELD_NUMBER) {
                 int length = reader.size();
                 RecordedEvent event = new RecordedEvent(bytes, reader.position(), length);
@@ -183,11 +231,15 @@ public final class Subscription implements AutoCloseable {
         if (deliver(events)) {
             movesPosition();
         }
+        return field == 0;
     }
 
     /// {@return whether the handler got any events}
     private boolean deliver(List<RecordedEvent> events) {
-        if (events.isEmpty() || closing) {
+        if (events.isEmpty()) {
+            return false;
+        } else if (closing) {
+            isUndelivered = true;
             return false;
         }
         handler.onEvents(events);
@@ -219,24 +271,42 @@ public final class Subscription implements AutoCloseable {
     /// {@return the position up to which events have been delivered, to resume from after a
     /// restart}
     ///
-    /// After [SubscriptionBuilder#fromEnd] or [SubscriptionBuilder#from], only the server knows the
-    /// first position, so this waits for it, at most for the timeout of the client. A handler
-    /// cannot wait, and gets [Position#START] until then: let it store the positions of
+    /// Unless it began at the first event or after a position, only the server knows the first
+    /// position, so this waits for it, at most for the timeout of the client. A handler cannot
+    /// wait, and gets [Position#START] until then: let it store the positions of
     /// [EventHandler#onCheckpoint] and [EventHandler#onCaughtUp].
     ///
     /// @throws IllegalStateException if the first position has not arrived in time, or before the
     ///   subscription ended
     public Position position() {
-        if (!Thread.currentThread().equals(runner) && !awaitPosition()) {
+        if (!Thread.currentThread().equals(runner) && !await(hasPosition)) {
             throw new IllegalStateException(
                     "the subscription has no position, since no server has told it where it starts");
         }
         return position;
     }
 
-    private boolean awaitPosition() {
+    /// {@return the place of an [ordered][SubscriptionBuilder#ordered] subscription after the
+    /// delivered events, for [SubscriptionBuilder#fromCheckpoint]}
+    ///
+    /// Waits for the first answer of a server, at most for the timeout of the client.
+    ///
+    /// @throws IllegalStateException unless this is an ordered subscription to [Source#all], and
+    ///   that answer has arrived in time
+    public String checkpoint() {
+        if (cursor.order() == null) {
+            throw new IllegalStateException(
+                    "only an ordered subscription to Source.all() has a checkpoint");
+        } else if (!await(hasCheckpoint)) {
+            throw new IllegalStateException(
+                    "the subscription has no checkpoint, since no server has told it where it starts");
+        }
+        return checkpoint;
+    }
+
+    private boolean await(CompletableFuture<Boolean> known) {
         try {
-            return hasPosition.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return known.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -2,6 +2,7 @@ package io.ridgeline.client;
 
 import com.google.protobuf.Message;
 import io.ridgeline.api.v1.Filter;
+import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.api.v1.SubscribeRequest.AllSource;
 import io.ridgeline.api.v1.SubscribeRequest.PartitionSource;
@@ -10,8 +11,10 @@ import io.ridgeline.api.v1.Tag;
 import io.ridgeline.client.internal.Cursor;
 import io.ridgeline.client.internal.Feed;
 import io.ridgeline.client.internal.FeedFactory;
+import io.ridgeline.client.internal.OrderedPlace;
 import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.Utf8;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.UUID;
@@ -31,6 +34,8 @@ public final class SubscriptionBuilder {
     private long from;
     private @Nullable Position after;
     private boolean atEnd;
+    private boolean ordered;
+    private OrderStart orderStart = OrderStart.getDefaultInstance();
     private int checkpointEvents;
     private long limit = Long.MAX_VALUE;
     private Executor executor =
@@ -53,7 +58,8 @@ public final class SubscriptionBuilder {
     /// @throws IllegalStateException for [Source#all], which needs [#after]
     public SubscriptionBuilder from(long first) {
         if (source instanceof Source.Everything) {
-            throw new IllegalStateException("all partitions have no common number: use after()");
+            throw new IllegalStateException(
+                    "all partitions have no common sequence: use after() or afterOrdinal()");
         }
         if (first < 0) {
             throw new IllegalArgumentException("from " + first + " is below 0");
@@ -72,7 +78,57 @@ public final class SubscriptionBuilder {
     public SubscriptionBuilder after(Position position) {
         after = position;
         atEnd = false;
+        orderStart = OrderStart.getDefaultInstance();
         return this;
+    }
+
+    /// Guarantees the [cluster order][Read#ordered] for [Source#all], also for new events. Other
+    /// sources always have this order.
+    ///
+    /// While any partition has no quorum, no events arrive: see [EventHandler#onStalled]. The
+    /// subscription ends with [ErrorCode#UPGRADE_REQUIRED] until the upgrade from release 7dbcdf86
+    /// is finished.
+    public SubscriptionBuilder ordered() {
+        ordered = source instanceof Source.Everything;
+        return this;
+    }
+
+    /// Continues an [#ordered] subscription or read. Implies [#ordered].
+    ///
+    /// @param checkpoint from [EventHandler#onOpaqueCheckpoint] or [EventIterator#checkpoint];
+    ///   empty for the beginning. Other clusters refuse it with [ErrorCode#HISTORY_MISMATCH]
+    /// @throws IllegalStateException unless the source is [Source#all]
+    public SubscriptionBuilder fromCheckpoint(String checkpoint) {
+        return startAt(OrderedPlace.atCheckpoint(checkpoint, false));
+    }
+
+    /// Starts with the first event above an [ordinal][RecordedEvent#ordinal]. Implies [#ordered].
+    ///
+    /// @param ordinal at least 0. Unlike a checkpoint, it is not checked against the cluster and
+    ///   its history
+    /// @throws IllegalStateException unless the source is [Source#all]
+    public SubscriptionBuilder afterOrdinal(long ordinal) {
+        return startAt(OrderedPlace.atOrdinal(ordinal));
+    }
+
+    /// Starts with the first event that was [committed][RecordedEvent#commitTime] at or after a
+    /// time. Implies [#ordered].
+    ///
+    /// @param time precise to 32 µs. Events without a commit time count as earlier than any time
+    /// @throws IllegalStateException unless the source is [Source#all]
+    public SubscriptionBuilder fromTime(Instant time) {
+        return startAt(OrderedPlace.atTime(time));
+    }
+
+    private SubscriptionBuilder startAt(OrderStart start) {
+        if (!(source instanceof Source.Everything)) {
+            throw new IllegalStateException(
+                    "only Source.all() starts at a checkpoint, an ordinal or a time: use from() or after()");
+        }
+        orderStart = start;
+        after = null;
+        atEnd = false;
+        return ordered();
     }
 
     /// Names the subscription for operators, metrics and alerts. A named subscription reports its
@@ -88,6 +144,7 @@ public final class SubscriptionBuilder {
     /// Delivers only new events.
     public SubscriptionBuilder fromEnd() {
         atEnd = true;
+        orderStart = OrderStart.getDefaultInstance();
         return this;
     }
 
@@ -170,7 +227,11 @@ public final class SubscriptionBuilder {
         } else if (source instanceof Source.Everything) {
             next = null;
         }
-        Cursor cursor = new Cursor(feeds.session(), source, next, begin, false, complete);
+        Cursor cursor =
+                ordered
+                        ? Cursor.ordered(
+                                feeds.session(), hasOrderStart() ? null : begin, orderStart, false)
+                        : new Cursor(feeds.session(), source, next, begin, false, complete);
         AtomicReference<Position> handled = new AtomicReference<>(cursor.position());
         Feed.Request requests =
                 new Feed.Request() {
@@ -205,10 +266,14 @@ public final class SubscriptionBuilder {
         return subscription;
     }
 
+    private boolean hasOrderStart() {
+        return !orderStart.equals(OrderStart.getDefaultInstance());
+    }
+
     /// @param next the first version, offset or sequence, if the subscription starts at one
     private Subscription.Start kindOfStart(@Nullable Long next) {
         boolean isZero = next != null && next == 0;
-        if (atEnd) {
+        if (atEnd || hasOrderStart()) {
             return isZero
                     ? Subscription.Start.END_OF_EMPTY_STREAM
                     : Subscription.Start.NUMBER_OR_END;
@@ -238,6 +303,7 @@ public final class SubscriptionBuilder {
         SubscribeRequest.End end = SubscribeRequest.End.getDefaultInstance();
         Long next = cursor.next();
         Position seen = cursor.position();
+        OrderedPlace order = cursor.order();
         if (source instanceof Source.OneStream one) {
             StreamSource.Builder stream =
                     StreamSource.newBuilder()
@@ -270,6 +336,14 @@ public final class SubscriptionBuilder {
                 partition.setEnd(end);
             }
             request.setPartition(partition);
+        } else if (order != null) {
+            AllSource.Builder all =
+                    request.getAllBuilder().setOrdered(true).setStart(order.start());
+            if (!order.hasCheckpoint() && cursor.isAnchored()) {
+                all.setAfter(PositionCodec.encode(seen));
+            } else if (!order.hasCheckpoint() && atEnd) {
+                all.setEnd(end);
+            }
         } else {
             AllSource.Builder all = AllSource.newBuilder().addAllPartitions(partitions);
             boolean placed =

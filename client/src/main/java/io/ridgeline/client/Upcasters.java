@@ -87,6 +87,16 @@ public final class Upcasters {
             }
 
             @Override
+            public void onOpaqueCheckpoint(String checkpoint) {
+                handler.onOpaqueCheckpoint(checkpoint);
+            }
+
+            @Override
+            public void onStalled(List<Integer> partitions) {
+                handler.onStalled(partitions);
+            }
+
+            @Override
             public void onCaughtUp(Position position) {
                 handler.onCaughtUp(position);
             }

@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```java
 /// WholeTransactions whole = WholeTransactions.resume(client, storedCheckpoint, handler);
-/// client.subscribe(Source.all()).after(whole.start()).start(whole);
+/// client.subscribe(Source.all()).ordered().after(whole.start()).start(whole);
 /// ```
 ///
-/// Each instance serves one subscription.
+/// The parts of a transaction are close together in the cluster order, so few events wait, however
+/// long the replay is. Each instance serves one subscription.
 public final class WholeTransactions implements EventHandler {
     private static final String SEPARATOR = ";";
 

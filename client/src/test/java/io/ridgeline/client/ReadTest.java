@@ -177,10 +177,11 @@ class ReadTest {
         }
 
         @Test
-        void cannotBeReadByNumberOrBackward() {
+        void cannotBeReadByNumberOrBackwardFromAPosition() {
             assertThatThrownBy(() -> client.read(Source.all()).from(1))
                     .isInstanceOf(IllegalStateException.class);
-            assertThatThrownBy(() -> client.read(Source.all()).backward())
+            assertThatThrownBy(() ->
+                            client.read(Source.all()).backward().after(Position.START).iterator())
                     .isInstanceOf(IllegalStateException.class);
         }
     }

@@ -124,14 +124,14 @@ class SpreadClusterTest {
         }
 
         @Test
-        void triesASingleCallForAllPartitionsOnlyOnce() {
+        void triesASingleCallOnceForEachReadSinceNodesMayHaveBeenUpgraded() {
             append(200, "1");
             try (RidgelineClient reader = RidgelineClient.connect(servers.get(0).address())) {
                 for (int i = 0; i < 3; i++) {
                     assertThat(reader.read(Source.all()).linearizable().stream()).hasSize(200);
                 }
             }
-            assertThat(servers.stream().mapToInt(FakeServer::notReplicaErrors).sum()).isEqualTo(1);
+            assertThat(servers.stream().mapToInt(FakeServer::notReplicaErrors).sum()).isEqualTo(3);
         }
 
         @Test

@@ -1,18 +1,27 @@
 package io.ridgeline.client.internal;
 
+import io.grpc.CallOptions;
 import io.ridgeline.client.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A feed of all partitions. Begins with a single call, and spreads it over several nodes once a
-/// node says that it does not hold everything.
-final class AllPartitionsFeed implements Feed {
+/// A feed of all partitions that never waits for one of them. Begins with a single call, whose node
+/// merges the partitions by commit time. Spreads it over several nodes if the node is too old to
+/// fetch those that it lacks, or if nodes cannot reach some.
+final class AllPartitionsFeed implements Feed, FeedPolicy {
+    /// A second refusal within this time spreads the feed. A single one may be due to a takeover,
+    /// which is no reason to give up the merge.
+    private static final long REFUSALS_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final FeedFactory feeds;
     private final Cursor cursor;
     private final Request request;
     private final boolean endless;
     private volatile Feed current;
+    private long refusedNanos = System.nanoTime() - REFUSALS_NANOS;
+    private boolean isUnserved;
     private volatile boolean closed;
     private volatile @Nullable CompletableFuture<ClusterMap> awaited;
 
@@ -21,12 +30,27 @@ final class AllPartitionsFeed implements Feed {
         this.cursor = cursor;
         this.request = request;
         this.endless = endless;
-        ClusterMap map = feeds.nodes().map();
         current =
-                map.needsSeveralNodes()
-                        ? spread(map)
-                        : feeds.fromSingleNode(
-                                NodeSelector.any(feeds.nodes(), true), request, endless);
+                feeds.fromSingleNode(NodeSelector.any(feeds.nodes(), true), this, request, endless);
+    }
+
+    @Override
+    public CallOptions callOptions() {
+        return LocalOnly.FETCHING;
+    }
+
+    @Override
+    public boolean isFinal(Failure failure) {
+        if (failure.code() == ErrorCode.NOT_REPLICA) {
+            isUnserved = true;
+        } else if (failure.isTransient() && failure.partition() != null) {
+            long now = System.nanoTime();
+            isUnserved =
+                    now - refusedNanos < REFUSALS_NANOS && feeds.nodes().map().needsSeveralNodes();
+            refusedNanos = now;
+            feeds.refresher().refreshIfDue();
+        }
+        return isUnserved;
     }
 
     @Override
@@ -35,11 +59,11 @@ final class AllPartitionsFeed implements Feed {
             try {
                 return current.next();
             } catch (FailureException e) {
-                if (e.failure().code() != ErrorCode.NOT_REPLICA
-                        || !(current instanceof SingleNodeFeed)) {
+                if (!isUnserved || !(current instanceof SingleNodeFeed)) {
                     throw e;
                 }
-                ClusterMap map = learn(e);
+                ClusterMap known = feeds.nodes().map();
+                ClusterMap map = known.needsSeveralNodes() ? known : learn(e);
                 if (map == null) {
                     return null;
                 }

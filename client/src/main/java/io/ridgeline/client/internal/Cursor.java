@@ -1,5 +1,6 @@
 package io.ridgeline.client.internal;
 
+import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.client.Position;
@@ -19,6 +20,9 @@ public final class Cursor {
     public final Source source;
     private final boolean backward;
     private final boolean complete;
+
+    /// Null unless the reader has asked for the cluster order.
+    private @Nullable OrderedPlace order;
 
     /// The next version or sequence, or the first offset of a key; null to start where the server
     /// does.
@@ -84,6 +88,30 @@ public final class Cursor {
         this.placed = after != null;
         if (after != null) {
             accept(after);
+        }
+    }
+
+    /// {@return the cursor of a reader of the cluster order} A call that resumes at an ordinal
+    /// cannot announce the trimmed events before it, so gaps are not checked.
+    ///
+    /// @param after the position at which it begins; null if only the server knows that
+    public static Cursor ordered(
+            SessionPosition client, @Nullable Position after, OrderStart start, boolean backward) {
+        Cursor cursor = new Cursor(client, Source.all(), null, after, backward, false);
+        cursor.order = new OrderedPlace(start, backward);
+        return cursor;
+    }
+
+    /// {@return the place in the cluster order; null unless the reader has asked for it}
+    public @Nullable OrderedPlace order() {
+        return order;
+    }
+
+    /// Notes the ordinal of an event that was accepted.
+    public void onOrdinal(long ordinal) {
+        client.noteOrdinal(ordinal);
+        if (order != null) {
+            order.onEvent(ordinal);
         }
     }
 
@@ -155,7 +183,7 @@ public final class Cursor {
             tail = seen.get(partition);
         }
         if (source instanceof Source.Everything) {
-            if (tail != null || isAnchored()) {
+            if (!backward && (tail != null || isAnchored())) {
                 long expected = tail == null ? 0 : tail.sequence + 1;
                 if (sequence < expected) {
                     return false;

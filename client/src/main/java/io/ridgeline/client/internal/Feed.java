@@ -23,6 +23,9 @@ public interface Feed extends AutoCloseable {
     /// @return whether this is true for all partitions, and not only for those of one node
     boolean caughtUp();
 
+    /// Continues at another node, if there is one and the feed has a single call.
+    default void changeNode() {}
+
     @Override
     void close();
 

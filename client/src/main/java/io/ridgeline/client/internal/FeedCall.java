@@ -35,13 +35,18 @@ final class FeedCall extends ClientCall.Listener<List<byte[]>> implements FeedAt
 
     /// @param handled the position of a subscriber
     /// @param onArrival called when there is something to take
-    FeedCall(Node node, Message request, Supplier<Position> handled, Consumer<FeedCall> onArrival) {
+    FeedCall(
+            Node node,
+            Message request,
+            CallOptions options,
+            Supplier<Position> handled,
+            Consumer<FeedCall> onArrival) {
         this.reporter = new ProgressReporter(node, handled);
         this.node = node;
         this.request = request;
         this.onArrival = onArrival;
         node.channel.resetConnectBackoff();
-        call = node.channel.newCall(GrpcMethods.feedOf(request), CallOptions.DEFAULT);
+        call = node.channel.newCall(GrpcMethods.feedOf(request), options);
     }
 
     /// Sends the request, unless the call was cancelled.

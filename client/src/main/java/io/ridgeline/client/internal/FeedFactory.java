@@ -66,9 +66,12 @@ public record FeedFactory(
     }
 
     private Feed openSource(Cursor cursor, Feed.Request request, boolean endless) {
+        if (cursor.order() != null) {
+            return new OrderedFeed(this, request, endless);
+        }
         return cursor.source instanceof Source.Everything
                 ? new AllPartitionsFeed(this, cursor, request, endless)
-                : fromSingleNode(selector(cursor.source), request, endless);
+                : fromSingleNode(selector(cursor.source), FeedPolicy.DIRECT, request, endless);
     }
 
     /// {@return a selector for the nodes that hold a source within one partition}
@@ -82,8 +85,9 @@ public record FeedFactory(
                 nodes, refresher, ((Source.OnePartition) source).partition());
     }
 
-    Feed fromSingleNode(NodeSelector selector, Feed.Request request, boolean endless) {
+    SingleNodeFeed fromSingleNode(
+            NodeSelector selector, FeedPolicy policy, Feed.Request request, boolean endless) {
         return new SingleNodeFeed(
-                nodes, options, unaryCalls.shortReads(), selector, request, endless);
+                nodes, options, unaryCalls.shortReads(), selector, policy, request, endless);
     }
 }

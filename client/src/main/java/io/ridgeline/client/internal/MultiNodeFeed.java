@@ -1,5 +1,6 @@
 package io.ridgeline.client.internal;
 
+import io.grpc.CallOptions;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import java.util.HashMap;
@@ -15,10 +16,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A feed of all partitions when no node holds them all. Makes one call to each of several nodes,
-/// for a share of the partitions, and merges the messages as they arrive. When a node is lost,
-/// other nodes take over its partitions from the reader's position. When it comes back, an endless
-/// feed rebalances the shares.
+/// A feed of all partitions when no node can serve them all. Makes one call to each of several
+/// nodes, for a share of the partitions, and merges the messages as they arrive. When a node is
+/// lost, other nodes take over its partitions from the reader's position. When it comes back, an
+/// endless feed rebalances the shares.
 ///
 /// Each partition is in the share of one call, or waits for a node or for its parents, or has been
 /// read to its end. Each call keeps only a few messages here, so memory is limited by the number of
@@ -318,7 +319,13 @@ final class MultiNodeFeed implements Feed {
     }
 
     private void start(Node node, SortedSet<Integer> partitions) {
-        FeedCall call = new FeedCall(node, request.of(partitions), request::handled, ready::add);
+        FeedCall call =
+                new FeedCall(
+                        node,
+                        request.of(partitions),
+                        CallOptions.DEFAULT,
+                        request::handled,
+                        ready::add);
         shares.put(call, new Share(partitions));
         if (closed) {
             call.cancel();

@@ -69,6 +69,11 @@ final class RestoredPositionFeed implements Feed {
     }
 
     @Override
+    public void changeNode() {
+        messages.changeNode();
+    }
+
+    @Override
     public boolean caughtUp() {
         return messages.caughtUp();
     }

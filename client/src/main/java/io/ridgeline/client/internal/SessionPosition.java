@@ -1,5 +1,6 @@
 package io.ridgeline.client.internal;
 
+import static io.ridgeline.api.v1.AppendResponse.LAST_ORDINAL_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendResponse.POSITION_FIELD_NUMBER;
 import static io.ridgeline.api.v1.PartitionPosition.HISTORY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.PartitionPosition.PARTITION_FIELD_NUMBER;
@@ -17,11 +18,14 @@ import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 
 /// The last event of each partition that this client has written or read. Its reads show at least
-/// these events, whichever node answers (read your writes, monotonic reads). Thread-safe.
+/// these events, whichever node answers (read your writes, monotonic reads). Its appends follow the
+/// highest ordinal among them. Thread-safe.
 public final class SessionPosition {
     private final ClusterIdentity cluster;
     private final IntConsumer onNewPartition;
     private final Map<Integer, Mark> marks = new ConcurrentHashMap<>();
+
+    private final AtomicLong ordinal = new AtomicLong();
 
     /// The last event of one partition.
     static final class Mark {
@@ -75,6 +79,18 @@ public final class SessionPosition {
         return mark;
     }
 
+    /// {@return the highest ordinal that this client has written or read; 0 for none}
+    public long ordinal() {
+        return ordinal.get();
+    }
+
+    /// Notes the ordinal of an event.
+    public void noteOrdinal(long seen) {
+        if (seen > ordinal.get()) {
+            ordinal.accumulateAndGet(seen, Math::max);
+        }
+    }
+
     /// Notes a position that a server has confirmed.
     public void note(PartitionPosition position) {
         note(position.getPartition(), position.getHistory(), position.getSequence());
@@ -95,9 +111,12 @@ public final class SessionPosition {
             if (field == POSITION_FIELD_NUMBER) {
                 int size = reader.size();
                 notePosition(new ProtoReader(message, reader.position(), reader.position() + size));
-                return;
+                reader.advance(size);
+            } else if (field == LAST_ORDINAL_FIELD_NUMBER) {
+                noteOrdinal(reader.number());
+            } else {
+                reader.skip();
             }
-            reader.skip();
         }
     }
 

@@ -15,6 +15,7 @@ final class SingleNodeFeed implements Feed {
     private final Nodes nodes;
     private final ClientOptions options;
     private final NodeSelector selector;
+    private final FeedPolicy policy;
     private final Request request;
     private final boolean endless;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -24,6 +25,7 @@ final class SingleNodeFeed implements Feed {
     private @Nullable ShortReads shortReads;
 
     private boolean everAnswered;
+    private boolean hasCallAnswered;
     private @Nullable Failure lastFailure;
     private int failures;
     private long progressNanos = System.nanoTime();
@@ -35,12 +37,14 @@ final class SingleNodeFeed implements Feed {
             ClientOptions options,
             ShortReads shortReads,
             NodeSelector selector,
+            FeedPolicy policy,
             Request request,
             boolean endless) {
         this.nodes = nodes;
         this.options = options;
         this.shortReads = shortReads;
         this.selector = selector;
+        this.policy = policy;
         this.request = request;
         this.endless = endless;
     }
@@ -62,9 +66,12 @@ final class SingleNodeFeed implements Feed {
                         current.take(hasLimit() ? options.readTimeout().toNanos() : Long.MAX_VALUE);
                 if (taken instanceof byte[] message) {
                     everAnswered = true;
-                    failures = 0;
-                    lastFailure = null;
-                    progressNanos = System.nanoTime();
+                    if (hasCallAnswered || !policy.announcesStart()) {
+                        failures = 0;
+                        lastFailure = null;
+                        progressNanos = System.nanoTime();
+                    }
+                    hasCallAnswered = true;
                     return message;
                 } else if (taken instanceof FeedCall.Ended ended) {
                     call = null;
@@ -121,13 +128,15 @@ final class SingleNodeFeed implements Feed {
             pause(nodes.nanosUntilUsable(now));
             return;
         }
+        hasCallAnswered = false;
         Message message = request.of(new TreeSet<>());
         PendingRead shared = shortReads == null ? null : shortReads.send(node, message, 0);
         if (shared != null) {
             call = new SharedFeedAttempt(node, shared);
             return;
         }
-        FeedCall started = new FeedCall(node, message, request::handled, any -> {});
+        FeedCall started =
+                new FeedCall(node, message, policy.callOptions(), request::handled, any -> {});
         call = started;
         if (closed.getCount() > 0) {
             started.start();
@@ -148,7 +157,7 @@ final class SingleNodeFeed implements Feed {
         }
         boolean hopeless = options.failFast() && !everAnswered && nodes.allUnreachable();
         boolean patient = !hasLimit() || now - progressNanos < options.readTimeout().toNanos();
-        if (!selector.mayRetry(failure) || hopeless || !patient) {
+        if (policy.isFinal(failure) || !selector.mayRetry(failure) || hopeless || !patient) {
             close();
             throw failure.toException();
         }
@@ -167,6 +176,16 @@ final class SingleNodeFeed implements Feed {
         boolean ended = closed.await(Math.min(nanos, left), TimeUnit.NANOSECONDS);
         if (!ended && nanos >= left) {
             throw giveUp();
+        }
+    }
+
+    @Override
+    public void changeNode() {
+        FeedAttempt current = call;
+        if (current != null && nodes.all().size() > 1) {
+            call = null;
+            current.cancel();
+            nodes.avoid(current.node());
         }
     }
 

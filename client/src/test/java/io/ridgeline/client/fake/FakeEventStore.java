@@ -235,7 +235,11 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
     public void readAll(ReadAllRequest request, StreamObserver<ReadResponse> answers) {
         server.readAlls.add(request);
         Set<Integer> asked = server.requestedPartitions(request.getPartitionsList());
-        if (!refuses(asked, answers)) {
+        if (FakeMerge.serves(server)) {
+            if (!refusesUnreadable(asked, answers)) {
+                new FakeMerge(server).read(request, answers);
+            }
+        } else if (!refuses(asked, answers)) {
             List<PartitionEnded> ends =
                     asked.stream().flatMap(each -> server.store.ended(each).stream()).toList();
             List<RecordedEvent> events = after(request.getAfter(), asked);
@@ -341,7 +345,14 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
                                                         list(replicas, FakeServer::address)))
                                         .getError()));
                 return true;
-            } else if (partition == server.unreadable()) {
+            }
+        }
+        return refusesUnreadable(partitions, answers);
+    }
+
+    private boolean refusesUnreadable(Set<Integer> partitions, StreamObserver<?> answers) {
+        for (int partition : partitions) {
+            if (partition == server.unreadable()) {
                 answers.onError(
                         exception(
                                 InMemoryEventStore.error(
@@ -464,6 +475,10 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
     public void subscribe(SubscribeRequest request, StreamObserver<SubscribeFrame> answers) {
         server.subscriptions.incrementAndGet();
         server.subscribes.add(request);
+        if (request.hasAll() && FakeMerge.serves(server)) {
+            new FakeMerge(server).subscribe(request, answers);
+            return;
+        }
         if (refuses(FakeSubscription.partitions(server, request), answers)) {
             return;
         }

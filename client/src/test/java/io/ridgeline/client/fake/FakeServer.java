@@ -52,6 +52,8 @@ public final class FakeServer implements AutoCloseable {
     final AtomicInteger losing = new AtomicInteger();
     volatile int eventsPerMessage = 3;
     volatile boolean sharesReads;
+    volatile boolean hasOrder;
+    volatile List<Integer> stalled = List.of();
     final AtomicInteger shortReadsCalls = new AtomicInteger();
     volatile int breakingAfter = Integer.MAX_VALUE;
     final String name;
@@ -94,6 +96,7 @@ public final class FakeServer implements AutoCloseable {
                     .addService(new FakeEventStore(this))
                     .addService(new FakeAdmin(this))
                     .intercept(new ClusterIdInterceptor(this))
+                    .intercept(FakeMerge.localOnlyInterceptor())
                     .maxInboundMessageSize(16 * 1024 * 1024)
                     .build()
                     .start();
@@ -162,6 +165,18 @@ public final class FakeServer implements AutoCloseable {
     /// Serves `ShortReads`, which the server otherwise lacks, like one of an older release.
     public void shareReads() {
         sharesReads = true;
+    }
+
+    /// Merges and fetches partitions, and offers the cluster order. The server otherwise ignores
+    /// these requests, like one of an older release.
+    public void offerOrder() {
+        hasOrder = true;
+    }
+
+    /// Holds up ordered readers, as partitions without a quorum do. Subscribers notice a change
+    /// with the next append.
+    public void stall(List<Integer> partitionsWithoutQuorum) {
+        stalled = partitionsWithoutQuorum;
     }
 
     /// {@return the number of `ShortReads` calls, including refused ones}

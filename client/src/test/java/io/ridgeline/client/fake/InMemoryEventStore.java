@@ -43,6 +43,11 @@ public final class InMemoryEventStore {
     /// The time of events without one: 2026-11-01, in microseconds.
     public static final long NOW_MICROS = 1_793_491_200_000_000L;
 
+    /// The ordinal at [#NOW_MICROS]. Each transaction is committed 32 µs after the one before it.
+    public static final long NOW_ORDINAL = ((NOW_MICROS - 1_577_836_800_000_000L) / 32) << 17;
+
+    private final List<RecordedEvent> ordered = new ArrayList<>();
+    private long ticks;
     private final List<List<RecordedEvent>> partitions = new ArrayList<>();
     private final Map<StreamKey, List<RecordedEvent>> streams = new HashMap<>();
     private final Map<IdKey, Done> doneById = new HashMap<>();
@@ -269,6 +274,8 @@ public final class InMemoryEventStore {
                             .setVersion(version)
                             .setPartition(partition)
                             .setSequence(log.size())
+                            .setOrdinal(NOW_ORDINAL + (ticks << 17) + log.size() - first)
+                            .setCommitMicros(NOW_MICROS + 32 * ticks)
                             .setType(event.getType())
                             .setContentType(event.getContentType())
                             .setData(event.getData())
@@ -282,6 +289,7 @@ public final class InMemoryEventStore {
                             .setPartitionKey(key.equals(event.getStream()) ? "" : key)
                             .build();
             log.add(recorded);
+            ordered.add(recorded);
             stream.add(recorded);
             versions.computeIfAbsent(
                             event.getStream(),
@@ -297,7 +305,9 @@ public final class InMemoryEventStore {
                                 PartitionPosition.newBuilder()
                                         .setPartition(partition)
                                         .setSequence(log.size() - 1L))
-                        .setFirstSequence(first);
+                        .setFirstSequence(first)
+                        .setLastOrdinal(log.getLast().getOrdinal());
+        ticks++;
         versions.values().forEach(response::addStreams);
         AppendResponse built = response.build();
         for (NewEvent event : request.getEventsList()) {
@@ -328,6 +338,11 @@ public final class InMemoryEventStore {
     /// {@return a copy of the events of a partition}
     public synchronized List<RecordedEvent> partition(int partition) {
         return partition < partitions.size() ? List.copyOf(partitions.get(partition)) : List.of();
+    }
+
+    /// {@return a copy of all events, by their ordinals}
+    public synchronized List<RecordedEvent> ordered() {
+        return List.copyOf(ordered);
     }
 
     /// {@return the number of events}

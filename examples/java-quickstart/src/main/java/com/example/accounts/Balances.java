@@ -46,6 +46,7 @@ public final class Balances implements EventHandler {
     public Subscription start(RidgelineClient client) {
         Subscription subscription =
                 client.subscribe(Source.all())
+                        .ordered()
                         .streamPrefix(Accounts.STREAM_PREFIX)
                         .after(position)
                         .start(this);

@@ -82,6 +82,7 @@ public final class RollingChange {
         AtomicInteger seen = new AtomicInteger();
         Subscription subscription =
                 client.subscribe(Source.all())
+                        .ordered()
                         .streamPrefix(prefix)
                         .start(event -> {
                             consumer.onEvent(event);
