@@ -47,10 +47,21 @@ public final class Backups {
     ///
     /// @param partition the number of the partition
     public BackupPoint point(int partition) {
+        return point(partition, 0);
+    }
+
+    /// {@return the end of a partition at a time} It waits until no earlier event can follow.
+    ///
+    /// @param partition the number of the partition
+    /// @param cut the highest `clock` of the points of all partitions; 0 for the present end
+    public BackupPoint point(int partition, long cut) {
         return RidgelineClient.await(
                 calls.askAny(
                         AdminGrpc.getGetBackupPointMethod(),
-                        GetBackupPointRequest.newBuilder().setPartition(partition).build()));
+                        GetBackupPointRequest.newBuilder()
+                                .setPartition(partition)
+                                .setCut(cut)
+                                .build()));
     }
 
     /// {@return a page with at least one transaction} Fails with [ErrorCode#HISTORY_MISMATCH] if

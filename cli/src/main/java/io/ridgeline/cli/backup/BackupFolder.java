@@ -44,11 +44,27 @@ import java.util.stream.Stream;
 ///
 /// Methods throw [BackupException] for damage, and [UncheckedIOException] for other failures.
 public final class BackupFolder {
-    private static final byte[] HEADER = "ridgeline backup 1\n".getBytes(StandardCharsets.US_ASCII);
+    private static final int HEADER_BYTES = Format.FIRST.header().length;
     private static final int CHECKSUM_BYTES = 32;
     private static final Pattern SUBFOLDER = Pattern.compile("backup-([0-9]{6,9})(?:\\.complete)?");
 
     private final Path root;
+
+    /// The format of a file. A release refuses those that it does not know.
+    enum Format {
+        FIRST(1),
+        WITH_COMMIT_TIMES(2);
+
+        private final int number;
+
+        Format(int number) {
+            this.number = number;
+        }
+
+        private byte[] header() {
+            return ("ridgeline backup " + number + "\n").getBytes(StandardCharsets.US_ASCII);
+        }
+    }
 
     /// A file with an intact checksum.
     record Content<M>(BackupFile file, M message) {}
@@ -114,7 +130,7 @@ public final class BackupFolder {
         }
     }
 
-    BackupFile write(String path, MessageLite message) {
+    BackupFile write(String path, MessageLite message, Format format) {
         Path temporary = root.resolve(path + ".tmp");
         MessageDigest digest = sha256();
         try {
@@ -123,7 +139,7 @@ public final class BackupFolder {
             try (FileOutputStream file = new FileOutputStream(temporary.toFile())) {
                 OutputStream out =
                         new DigestOutputStream(new BufferedOutputStream(file, 1 << 16), digest);
-                out.write(HEADER);
+                out.write(format.header());
                 message.writeTo(out);
                 out.flush();
                 checksum = digest.digest();
@@ -139,7 +155,7 @@ public final class BackupFolder {
 
     /// Completes a backup durably, and deletes the files of interrupted attempts that it does not
     /// use.
-    Backup commit(int number, BackupManifest manifest) throws IOException {
+    Backup commit(int number, BackupManifest manifest, Format format) throws IOException {
         Path subfolder = Files.createDirectories(root.resolve(path(number, "")));
         Set<Path> used =
                 Backup.files(manifest)
@@ -151,7 +167,7 @@ public final class BackupFolder {
             }
         }
         sync(subfolder);
-        BackupFile file = write(manifestPath(number), manifest);
+        BackupFile file = write(manifestPath(number), manifest, format);
         sync(subfolder);
         sync(root);
         Files.write(Path.of(subfolder + ".complete"), new byte[0]);
@@ -168,7 +184,7 @@ public final class BackupFolder {
         try {
             byte[] bytes = Files.readAllBytes(root.resolve(path));
             int end = bytes.length - CHECKSUM_BYTES;
-            if (end < HEADER.length) {
+            if (end < HEADER_BYTES) {
                 throw BackupException.damaged(path, "is truncated");
             }
             MessageDigest digest = sha256();
@@ -176,14 +192,17 @@ public final class BackupFolder {
             byte[] checksum = digest.digest();
             if (!Arrays.equals(checksum, 0, CHECKSUM_BYTES, bytes, end, bytes.length)) {
                 throw BackupException.damaged(path, "has a wrong checksum");
-            } else if (!Arrays.equals(HEADER, 0, HEADER.length, bytes, 0, HEADER.length)) {
+            } else if (Stream.of(Format.values())
+                    .noneMatch(format ->
+                            Arrays.equals(
+                                    format.header(), 0, HEADER_BYTES, bytes, 0, HEADER_BYTES))) {
                 throw new BackupException(
                         Code.BACKUP_MISMATCH,
                         path + " has an unknown format; use the release that wrote it");
             }
             return new Content<>(
                     describe(path, bytes.length, checksum),
-                    parser.parseFrom(bytes, HEADER.length, end - HEADER.length));
+                    parser.parseFrom(bytes, HEADER_BYTES, end - HEADER_BYTES));
         } catch (NoSuchFileException e) {
             throw BackupException.damaged(path, "is missing");
         } catch (IOException e) {

@@ -12,9 +12,7 @@ import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.api.v1.TransactionPage;
 import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.client.Backups;
-import io.ridgeline.client.Lineage;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.Source;
 import io.ridgeline.spi.event.Transaction;
 import java.io.Closeable;
 import java.io.IOException;
@@ -24,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +35,8 @@ public final class BackupWriter {
     private final BackupChain chain;
     private final @Nullable Backup previous;
     private final int number;
+    private final SortedMap<Integer, BackupPoint> points;
+    private final BackupFolder.Format format;
     private final LongConsumer progress;
 
     /// A new backup.
@@ -45,14 +44,20 @@ public final class BackupWriter {
     /// @param silentNodes the nodes whose time marks it lacks
     public record Result(Backup backup, List<String> silentNodes) {}
 
-    private BackupWriter(Backups cluster, BackupFolder folder, LongConsumer progress) {
-        this.cluster = cluster;
+    private BackupWriter(RidgelineClient client, BackupFolder folder, LongConsumer progress) {
+        this.cluster = client.backups();
         this.folder = folder;
         this.progress = progress;
         chain = new BackupChain(folder);
         chain.requireIntactManifests();
         number = chain.backups().size() + 1;
         previous = number == 1 ? null : chain.newest();
+        // Fixed first, however long the copy takes.
+        points = BackupCut.of(client);
+        format =
+                points.values().stream().anyMatch(point -> point.getClock() != 0)
+                        ? BackupFolder.Format.WITH_COMMIT_TIMES
+                        : BackupFolder.Format.FIRST;
     }
 
     /// Creates a backup, and returns once it is durable.
@@ -62,43 +67,11 @@ public final class BackupWriter {
             throws IOException {
         Closeable lock = folder.lock();
         try (lock) {
-            return new BackupWriter(client.backups(), folder, progress).write(points(client));
+            return new BackupWriter(client, folder, progress).write();
         }
     }
 
-    /// Fixes all ends first, so that they are close together however long the copy takes.
-    private static SortedMap<Integer, BackupPoint> points(RidgelineClient client) {
-        SortedMap<Integer, BackupPoint> points = points(client.backups(), client.lineage());
-        Lineage saved = Backup.lineage(points.values());
-        if (points.values().stream().noneMatch(each -> lacksChildren(each, saved))) {
-            return points;
-        }
-        // The routing was behind. The ends of the partitions name their children.
-        SortedMap<Integer, List<Integer>> parents = new TreeMap<>();
-        PartitionTasks.map(client.end(Source.all()).partitions().keySet(), client.backups()::point)
-                .forEach((partition, point) -> parents.put(partition, point.getParentsList()));
-        return points(client.backups(), new Lineage(parents));
-    }
-
-    /// Takes children before their parents, since a trim reaches the parents later.
-    private static SortedMap<Integer, BackupPoint> points(Backups cluster, Lineage lineage) {
-        SortedMap<Integer, BackupPoint> points = PartitionTasks.map(lineage.live(), cluster::point);
-        for (int parent : lineage.ancestorsOf(lineage.live()).reversed()) {
-            points.put(parent, cluster.point(parent));
-        }
-        return points;
-    }
-
-    private static boolean lacksChildren(BackupPoint point, Lineage saved) {
-        // Either two children with one parent each, or one child with two.
-        return point.hasEndSequence()
-                && saved.childrenOf(point.getPartition()).stream()
-                                .mapToInt(child -> saved.parentsOf(child).size())
-                                .sum()
-                        < 2;
-    }
-
-    private Result write(SortedMap<Integer, BackupPoint> points) throws IOException {
+    private Result write() throws IOException {
         BackupPoint first = points.firstEntry().getValue();
         String id = first.getCluster();
         if (previous != null && !previous.cluster().equals(id)) {
@@ -124,13 +97,14 @@ public final class BackupWriter {
                                     folder.write(
                                             BackupFolder.path(
                                                     number, manifest.getMarksCount() + ".marks"),
-                                            page));
+                                            page,
+                                            format));
                             // A clock that was far ahead must not hide later marks.
                             long lastMillis = page.getMarksList().getLast().getTimeMillis();
                             manifest.putLastMarkMillis(
                                     node, Math.min(lastMillis, first.getTimeMillis()));
                         });
-        return new Result(folder.commit(number, manifest.build()), silent);
+        return new Result(folder.commit(number, manifest.build(), format), silent);
     }
 
     private PartitionIncrement copy(BackupPoint point) {
@@ -233,7 +207,7 @@ public final class BackupWriter {
         }
         progress.accept(next - first);
         TransactionPage page = content.build();
-        return describe(folder.write(path, page), page);
+        return describe(folder.write(path, page, format), page);
     }
 
     static EventFile describe(BackupFile file, TransactionPage content) {

@@ -41,7 +41,7 @@ public final class RestoreCommand extends BackupSubcommand {
             paramLabel = "TIME",
             converter = Converters.Time.class,
             description =
-                    "Restore the events that the servers had confirmed by then, as in 2026-03-01T18:00Z or 2026-03-01T19:00:30+01:00.")
+                    "Restore the events that the servers had committed by then, as in 2026-03-01T18:00Z or 2026-03-01T19:00:30+01:00.")
     TimeOptions.@Nullable Value time;
 
     @Mixin TimeOptions times = new TimeOptions();

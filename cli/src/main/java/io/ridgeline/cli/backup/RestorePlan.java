@@ -81,7 +81,8 @@ public final class RestorePlan {
         return new RestorePlan(chain, backup, backup.lastSequences());
     }
 
-    /// {@return a plan for the events that were confirmed by a time of the servers}
+    /// {@return a plan for the events that were committed by a time of the servers} Time marks
+    /// place those without a commit time.
     ///
     /// @param approximate whether to use the last earlier mark, however old it is
     public static RestorePlan toTime(BackupChain chain, Instant time, boolean approximate) {
@@ -116,7 +117,24 @@ public final class RestorePlan {
                             .formatted(time, cut, backup.number()));
         }
         SortedMap<Integer, Long> marked = new TreeMap<>();
-        ends.forEach((partition, end) -> marked.put(partition, end.lastSequence()));
+        for (BackupPoint point : backup.points()) {
+            int partition = point.getPartition();
+            CommitTimeSearch.End end =
+                    point.getClock() == 0
+                            ? new CommitTimeSearch.End(point.getLastSequence(), false)
+                            : CommitTimeSearch.find(
+                                    chain.folder(), chain.files(backup, partition), time);
+            if (end.isExact()) {
+                marked.put(partition, end.lastSequence());
+                ends.remove(partition);
+            } else {
+                marked.put(
+                        partition,
+                        Math.min(
+                                end.lastSequence(),
+                                Objects.requireNonNull(ends.get(partition)).lastSequence()));
+            }
+        }
         RestorePlan plan = new RestorePlan(chain, backup, marked);
         // Marks do not matter for complete parents, nor for children that had not begun.
         ends.keySet().retainAll(plan.lastSequences.keySet());

@@ -26,7 +26,11 @@ class BackupWriterTest {
                 TransactionPage.newBuilder().addTransactions(stored(100, isSavedPurged)).build();
         EventFile file =
                 BackupWriter.describe(
-                        folder.write(BackupFolder.path(1, "p0-h0-0.events"), page), page);
+                        folder.write(
+                                BackupFolder.path(1, "p0-h0-0.events"),
+                                page,
+                                BackupFolder.Format.FIRST),
+                        page);
 
         assertThat(BackupWriter.endsWith(folder, file, stored(100, false))).isTrue();
         assertThat(BackupWriter.endsWith(folder, file, stored(100, true))).isTrue();

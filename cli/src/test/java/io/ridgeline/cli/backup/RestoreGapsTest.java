@@ -55,9 +55,11 @@ class RestoreGapsTest {
                                                 BackupWriter.describe(
                                                         folder.write(
                                                                 BackupFolder.path(1, "0.events"),
-                                                                page.build()),
+                                                                page.build(),
+                                                                BackupFolder.Format.FIRST),
                                                         page.build())))
-                        .build());
+                        .build(),
+                BackupFolder.Format.FIRST);
     }
 
     private static List<Tag> part(String transaction) {

@@ -3,6 +3,7 @@ package io.ridgeline.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.AncestorHistory;
 import io.ridgeline.api.v1.BackupManifest;
 import io.ridgeline.api.v1.BackupPoint;
@@ -16,13 +17,19 @@ import io.ridgeline.api.v1.TimeMarkPage;
 import io.ridgeline.api.v1.TransactionPage;
 import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.client.Position;
+import io.ridgeline.spi.event.NewEvent;
+import io.ridgeline.spi.event.Ordinals;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.Condition;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -54,7 +61,11 @@ class RestorePlanTest {
                 folder.commit(
                         1,
                         BackupManifest.newBuilder()
-                                .addMarks(folder.write(BackupFolder.path(1, "0.marks"), marks))
+                                .addMarks(
+                                        folder.write(
+                                                BackupFolder.path(1, "0.marks"),
+                                                marks,
+                                                BackupFolder.Format.FIRST))
                                 .addPartitions(
                                         PartitionIncrement.newBuilder()
                                                 .setPoint(point)
@@ -64,7 +75,8 @@ class RestorePlanTest {
                                                                 file(1, 10),
                                                                 file(1, 20),
                                                                 file(1, 30))))
-                                .build());
+                                .build(),
+                        BackupFolder.Format.FIRST);
         point.setHistory(16)
                 .setLastSequence(19)
                 .setTimeMillis(900_000)
@@ -80,7 +92,8 @@ class RestorePlanTest {
                                         .setPoint(point)
                                         .setKeptFiles(1)
                                         .addFiles(file(2, 10)))
-                        .build());
+                        .build(),
+                BackupFolder.Format.FIRST);
     }
 
     @Test
@@ -90,6 +103,81 @@ class RestorePlanTest {
         assertThat(eventsAt(450, false)).isEqualTo(40);
         assertFails(Code.BACKUP_NOT_FOUND, () -> eventsAt(99, false));
         assertFails(Code.BACKUP_NOT_FOUND, () -> eventsAt(901, false));
+    }
+
+    @Test
+    void commitTimesEndARestoreExactlyAndNeedNoMarks(@TempDir Path other) throws IOException {
+        BackupFolder timed = new BackupFolder(other);
+        Instant start = Instant.parse("2026-03-01T18:00:00Z");
+        PartitionIncrement.Builder increment =
+                PartitionIncrement.newBuilder()
+                        .setPoint(
+                                BackupPoint.newBuilder()
+                                        .setCluster(CLUSTER)
+                                        .setLastSequence(14)
+                                        .setClock(Long.MAX_VALUE)
+                                        .setTimeMillis(start.plusSeconds(1).toEpochMilli()));
+        for (int first = 0; first < 15; first += 3) {
+            TransactionPage.Builder page = TransactionPage.newBuilder();
+            for (int sequence = first; sequence < first + 3; sequence++) {
+                // Events 5 and 6 were lost, and are at the edges of two files.
+                Transaction transaction =
+                        sequence == 5 || sequence == 6
+                                ? event(Condition.GIVEN_UP_TYPE, sequence)
+                                : event("Paid", sequence)
+                                        .committedAt(
+                                                Ordinals.atMicros(
+                                                        start.plusMillis(sequence).toEpochMilli()
+                                                                * 1_000));
+                page.addTransactionsBuilder()
+                        .setFirstSequence(sequence)
+                        .setLastSequence(sequence)
+                        .setPayload(ByteString.copyFrom(transaction.payload()));
+            }
+            increment.addFiles(
+                    BackupWriter.describe(
+                            timed.write(
+                                    BackupFolder.path(1, first + ".events"),
+                                    page.build(),
+                                    BackupFolder.Format.WITH_COMMIT_TIMES),
+                            page.build()));
+        }
+        timed.commit(
+                1,
+                BackupManifest.newBuilder().addPartitions(increment).build(),
+                BackupFolder.Format.WITH_COMMIT_TIMES);
+        BackupChain chain = new BackupChain(timed);
+
+        assertThat(
+                        IntStream.range(0, 16)
+                                .mapToObj(millis ->
+                                        RestorePlan.toTime(chain, start.plusMillis(millis), false)
+                                                .events()))
+                .containsExactly(
+                        1L, 2L, 3L, 4L, 7L, 7L, 7L, 8L, 9L, 10L, 11L, 12L, 13L, 14L, 15L, 15L);
+        assertFails(
+                Code.BACKUP_NOT_FOUND,
+                () -> RestorePlan.toTime(chain, start.minusMillis(1), false));
+    }
+
+    private static Transaction event(String type, long sequence) {
+        ByteBuffer none = ByteBuffer.allocate(0);
+        Transaction transaction =
+                Transaction.of(
+                        "s",
+                        List.of(
+                                new NewEvent(
+                                        new UUID(1, sequence),
+                                        "s",
+                                        type,
+                                        "",
+                                        0,
+                                        0,
+                                        List.of(),
+                                        none,
+                                        none)));
+        transaction.assign(sequence, new long[] {sequence});
+        return transaction;
     }
 
     @Test
@@ -181,7 +269,11 @@ class RestorePlanTest {
                                         .setLastSequence(first + 9))
                         .build();
         return BackupWriter.describe(
-                folder.write(BackupFolder.path(backup, first + ".events"), page), page);
+                folder.write(
+                        BackupFolder.path(backup, first + ".events"),
+                        page,
+                        BackupFolder.Format.FIRST),
+                page);
     }
 
     private static TimeMark mark(long second, long sequence) {

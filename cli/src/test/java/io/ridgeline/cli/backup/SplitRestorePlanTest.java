@@ -44,13 +44,18 @@ class SplitRestorePlanTest {
         folder.commit(
                 1,
                 BackupManifest.newBuilder()
-                        .addMarks(folder.write(BackupFolder.path(1, "0.marks"), marks))
+                        .addMarks(
+                                folder.write(
+                                        BackupFolder.path(1, "0.marks"),
+                                        marks,
+                                        BackupFolder.Format.FIRST))
                         .addPartitions(saved(point(0, 5).setEndSequence(4)))
                         .addPartitions(saved(point(1, 2).setEndSequence(2)))
                         .addPartitions(saved(point(4, 2).addParents(0)))
                         .addPartitions(saved(point(5, 2).addParents(0).setEndSequence(2)))
                         .addPartitions(saved(point(6, 2).addParents(5).addParents(1)))
-                        .build());
+                        .build(),
+                BackupFolder.Format.FIRST);
         chain = new BackupChain(folder);
     }
 
@@ -113,7 +118,9 @@ class SplitRestorePlanTest {
         String path = BackupFolder.path(1, point.getPartition() + ".events");
         return PartitionIncrement.newBuilder()
                 .setPoint(point)
-                .addFiles(BackupWriter.describe(folder.write(path, page), page))
+                .addFiles(
+                        BackupWriter.describe(
+                                folder.write(path, page, BackupFolder.Format.FIRST), page))
                 .build();
     }
 

@@ -34,9 +34,6 @@ import org.jspecify.annotations.Nullable;
 record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionControl admission) {
     private static final long RETRY_AFTER_MILLIS = 50;
 
-    /// The time by which a client may put the clock ahead of the wall clock.
-    private static final long LEAD_MAX = Ordinals.spanOf(TimeUnit.MINUTES.toMicros(1));
-
     /// {@return why a valid append cannot be submitted; null if it can}
     @Nullable Refusal check(ParsedAppend append, Transaction transaction, CallAccess access) {
         // With a mismatch, the only condition is the server's own.
@@ -72,7 +69,7 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
         if (ordinal <= now) {
             return null;
         }
-        if (ordinal <= clock.wall() + LEAD_MAX) {
+        if (ordinal <= clock.wall() + SharedClock.LEAD_MAX) {
             clock.raise(ordinal);
             return null;
         }
@@ -80,7 +77,7 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
                 "is at %s, but this node's clock at %s"
                         .formatted(instantOf(ordinal), instantOf(now));
         // The clocks of the other nodes arrive with their next heartbeats.
-        return ordinal <= now + LEAD_MAX
+        return ordinal <= now + SharedClock.LEAD_MAX
                         || context.partitions().ofKey(transaction.partitionKey()).forwardTarget()
                                 == null
                 ? Refusal.of(ErrorCode.NOT_READY, "after_ordinal " + found + "; try again")

@@ -9,6 +9,8 @@ import io.ridgeline.api.v1.ReadTransactionsRequest;
 import io.ridgeline.api.v1.SkipRecord;
 import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.api.v1.TransactionPage;
+import io.ridgeline.engine.Protocol;
+import io.ridgeline.engine.order.OrdinalSearch;
 import io.ridgeline.engine.request.ReadIndexRequest.Level;
 import io.ridgeline.engine.state.Fork;
 import io.ridgeline.engine.state.Origin;
@@ -23,6 +25,8 @@ import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.time.SharedClock;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
@@ -52,6 +56,9 @@ final class BackupReads {
 
     CompletableFuture<BackupPoint> point(GetBackupPointRequest request) {
         Partition partition = partitions.requireLocal(partitions.partition(request.getPartition()));
+        if (request.getCut() != 0) {
+            return cut(partition, request.getCut());
+        }
         CompletableFuture<ReadIndex> published = new CompletableFuture<>();
 
         readIndexes.request(
@@ -64,10 +71,70 @@ final class BackupReads {
                         switch (index) {
                             case ReadIndex.Refused(Refusal refusal) ->
                                     throw new RefusedException(refusal);
-                            case ReadIndex.UpTo upTo ->
-                                    describe(partition, stateWith(partition, upTo.lastSequence()));
+                            case ReadIndex.UpTo upTo -> {
+                                PartitionView state = stateWith(partition, upTo.lastSequence());
+                                yield describe(partition, state, state.lastSequence())
+                                        .setTimeMillis(System.currentTimeMillis())
+                                        .setClock(
+                                                hasCommitTimes(state)
+                                                        ? context.time().clock().now()
+                                                        : 0)
+                                        .build();
+                            }
                         },
                 executor);
+    }
+
+    private static boolean hasCommitTimes(PartitionView state) {
+        return state.logVersion() >= Protocol.COMMIT_TIMES;
+    }
+
+    private CompletableFuture<BackupPoint> cut(Partition partition, long time) {
+        if (!Ordinals.isTimed(time) || time > context.time().clock().now() + SharedClock.LEAD_MAX) {
+            throw RefusedException.invalid(
+                    "cut", "is not the clock of a BackupPoint of this cluster");
+        }
+        return ClosedCut.await(
+                        partition,
+                        context.time().waiters(),
+                        time,
+                        System.nanoTime() + timeout.toNanos())
+                .thenApplyAsync(_ -> describeCut(partition, time), executor);
+    }
+
+    private BackupPoint describeCut(Partition partition, long time) {
+        PartitionView state = stateWith(partition, -1);
+        long last = state.lastSequence();
+        if (state.end() == null) {
+            try {
+                last =
+                        new OrdinalSearch(
+                                        partition.id(),
+                                        partition.reader(),
+                                        state.watermark().index())
+                                .lastUpTo(time, last);
+                // A transaction of more than 1,024 events spans several ticks.
+                last =
+                        last < 0
+                                ? last
+                                : partition
+                                        .reader()
+                                        .transactions(
+                                                last,
+                                                Direction.FORWARD,
+                                                state.watermark().index(),
+                                                1)
+                                        .getFirst()
+                                        .transaction()
+                                        .lastSequence();
+            } catch (StorageException e) {
+                throw unreadable(partition, e);
+            }
+        }
+        return describe(partition, state, last)
+                .setTimeMillis(Ordinals.toMicros(time) / 1_000)
+                .setClock(time)
+                .build();
     }
 
     /// {@return the state of a replica that can serve the events up to a sequence}
@@ -79,15 +146,15 @@ final class BackupReads {
         return state;
     }
 
-    private BackupPoint describe(Partition partition, PartitionView state) {
+    private BackupPoint.Builder describe(
+            Partition partition, PartitionView state, long lastSequence) {
         UUID cluster = context.partitions().clusterId();
         BackupPoint.Builder point =
                 BackupPoint.newBuilder()
                         .setPartition(partition.id().value())
                         .setCluster(cluster.toString())
                         .setHistory(state.history())
-                        .setLastSequence(state.lastSequence())
-                        .setTimeMillis(System.currentTimeMillis());
+                        .setLastSequence(lastSequence);
         partition.parents().forEach(parent -> point.addParents(parent.id().value()));
         if (state.end() != null) {
             point.setEndSequence(state.lastVisibleSequence());
@@ -110,6 +177,9 @@ final class BackupReads {
             }
         }
         for (SkippedEvent event : state.skipped().all()) {
+            if (event.sequence() > lastSequence) {
+                break;
+            }
             point.addSkipped(
                     SkipRecord.newBuilder()
                             .setSequence(event.sequence())
@@ -119,7 +189,7 @@ final class BackupReads {
                             .setId(event.id().toString())
                             .setReason(event.reason()));
         }
-        return point.build();
+        return point;
     }
 
     private static AncestorHistory ancestor(UUID cluster, int history, long lastSequence) {
@@ -162,11 +232,7 @@ final class BackupReads {
                 }
             }
         } catch (StorageException e) {
-            // Not DAMAGED, so that the client asks another replica.
-            throw RefusedException.of(
-                    ErrorCode.NOT_READY,
-                    "cannot read partition %s (%s); run 'ridgeline partition verify', and repeat the backup"
-                            .formatted(partition.id(), e.getMessage()));
+            throw unreadable(partition, e);
         }
         // The replica may have been replaced meanwhile.
         requireHistory(partition, request.getHistory());
@@ -174,6 +240,14 @@ final class BackupReads {
             throw new RefusedException(ReadRefusals.unreadable(partition.id()));
         }
         return page.build();
+    }
+
+    /// Not DAMAGED, so that the client asks another replica.
+    private static RefusedException unreadable(Partition partition, StorageException cause) {
+        return RefusedException.of(
+                ErrorCode.NOT_READY,
+                "cannot read partition %s (%s); run 'ridgeline partition verify', and repeat the backup"
+                        .formatted(partition.id(), cause.getMessage()));
     }
 
     private void requireHistory(Partition partition, int history) {

@@ -7,10 +7,14 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.event.Ordinals;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The hybrid clock of this node, for all threads.
 public final class SharedClock implements NodeClock {
+    /// The span of ordinals by which a caller may put the clock ahead.
+    public static final long LEAD_MAX = Ordinals.spanOf(TimeUnit.MINUTES.toMicros(1));
+
     private final NodeId self;
     private final HybridClock clock =
             new HybridClock(
