@@ -183,6 +183,24 @@ tests:
           - exp_labels: {code: CLOCK_OFFSET, severity: warning}
             exp_annotations: {summary: "The clock of the node is wrong", runbook: "docs/operating/runbooks.md#ridgelineclockoffset"}
   - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="ORDER_STALLED"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineOrderStalled, eval_time: 9m, exp_alerts: []}
+      - alertname: RidgelineOrderStalled
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {code: ORDER_STALLED, severity: warning}
+            exp_annotations: {summary: "Ordered readers wait for a partition", runbook: "docs/operating/runbooks.md#ridgelineorderstalled"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="COMMIT_TIMES_AHEAD"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineCommitTimesAhead, eval_time: 9m, exp_alerts: []}
+      - alertname: RidgelineCommitTimesAhead
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {code: COMMIT_TIMES_AHEAD, severity: warning}
+            exp_annotations: {summary: "Commit times are ahead of the clock", runbook: "docs/operating/runbooks.md#ridgelinecommittimesahead"}
+  - interval: 1m
     input_series: [{series: 'ridgeline_takeover_seconds_count{cause="failure"}', values: 0x4 32x14 64+32x9}]
     alert_rule_test:
       - {alertname: RidgelineFrequentTakeovers, eval_time: 19m, exp_alerts: []}

@@ -146,6 +146,20 @@ groups:
         annotations:
           summary: The clock of the node is wrong
           runbook: docs/operating/runbooks.md#ridgelineclockoffset
+      - alert: RidgelineOrderStalled
+        expr: ridgeline_health_findings{code="ORDER_STALLED"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Ordered readers wait for a partition
+          runbook: docs/operating/runbooks.md#ridgelineorderstalled
+      - alert: RidgelineCommitTimesAhead
+        expr: ridgeline_health_findings{code="COMMIT_TIMES_AHEAD"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Commit times are ahead of the clock
+          runbook: docs/operating/runbooks.md#ridgelinecommittimesahead
       - alert: RidgelineFrequentTakeovers
         expr: >-
           count_over_time((sum by (job) (increase(ridgeline_takeover_seconds_count{cause="failure"}[2m])) > 0)[30m:2m]) >= 4

@@ -30,6 +30,9 @@ enum HealthCode {
     CONFIRMATION_GAP(
             false,
             "Check the connection from this node to the coordinator, which 'ridgeline partition list' names."),
+    ORDER_STALLED(
+            false,
+            "Restore the quorum of these partitions. Writers and other readers of the remaining partitions are not affected."),
     SUBSCRIBER_STALLED(
             false,
             "Find its host with 'ridgeline subscribers --stalled', and check or restart that application."),
@@ -50,7 +53,10 @@ enum HealthCode {
             "Replace the files of ridgeline.tls.certificate and ridgeline.tls.key. The node needs no restart."),
     CLOCK_OFFSET(
             false,
-            "Synchronise the clock with NTP. The order of events does not depend on it, but a restore to a point in time does.");
+            "Synchronise the clock with NTP. No effect comes before its cause, but commit times and restores to a point in time may be off."),
+    COMMIT_TIMES_AHEAD(
+            false,
+            "Synchronise the clocks of all nodes with NTP. Commit times never go back, but lose a sixteenth of the time that passes until they are right.");
 
     private final boolean critical;
     private final String nextStep;

@@ -5,7 +5,9 @@ import io.ridgeline.api.v1.HealthFinding;
 import io.ridgeline.api.v1.PeerDetails;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.subscribe.SubscriberProgress;
+import io.ridgeline.runtime.time.NodeTime;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Ordinals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,6 +18,10 @@ import java.util.Map;
 /// Collects the findings of one sample, and has the rules for those that concern the whole node.
 final class HealthFindings {
     private static final double CLOCK_OFFSET_SECONDS_MAX = 1;
+
+    /// Takeovers add up to half a second each.
+    private static final double COMMIT_TIME_LEAD_SECONDS_MAX = 10;
+
     private static final double FREE_SHARE_MIN = 0.05;
     private static final double SECONDS_PER_HOUR = 3_600;
     private static final double HOURS_UNTIL_FULL_MIN = 24;
@@ -90,6 +96,24 @@ final class HealthFindings {
                     HealthCode.CLOCK_OFFSET,
                     "its clock is %.0f s %s those of other nodes"
                             .formatted(Math.abs(offset), offset > 0 ? "behind" : "ahead of"));
+        }
+    }
+
+    void checkOrder(NodeTime time) {
+        time.waiters()
+                .stalledPartitions()
+                .forEach(partition ->
+                        add(
+                                HealthCode.ORDER_STALLED,
+                                partition,
+                                "ordered readers wait for a coordinator that does not answer"));
+        double lead =
+                (Ordinals.toMicros(time.clock().latest()) - Ordinals.toMicros(time.clock().wall()))
+                        / 1e6;
+        if (lead > COMMIT_TIME_LEAD_SECONDS_MAX) {
+            add(
+                    HealthCode.COMMIT_TIMES_AHEAD,
+                    "commit times are %.0f s ahead of the clock".formatted(lead));
         }
     }
 

@@ -151,6 +151,7 @@ public final class NodeMonitor {
         Map<String, Lag> subscribers = subscribers(now);
         findings.checkDisk(next.getDisk(), config.slowSync());
         findings.checkPeers(next.getPeersList());
+        findings.checkOrder(node.context().time());
         security.check(findings, now);
         findings.checkReaders(node.memory().share(MemoryUse.RESPONSES), subscribers);
         NodeDetails sample = next.addAllFindings(findings.toList()).build();
