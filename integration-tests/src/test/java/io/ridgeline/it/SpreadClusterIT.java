@@ -13,6 +13,7 @@ import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.it.events.GrpcError;
+import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.LocalCluster;
@@ -168,7 +169,13 @@ class SpreadClusterIT {
                             here.stream().filter(filled::contains).toList());
             StatusRuntimeException refusal =
                     catchThrowableOfType(
-                            StatusRuntimeException.class, () -> partitionsIn(node, List.of()));
+                            StatusRuntimeException.class,
+                            () ->
+                                    node.events()
+                                            .withInterceptors(Requests.localOnly())
+                                            .readAll(ReadAllRequest.getDefaultInstance())
+                                            .hasNext());
+            assertThat(partitionsIn(node, List.of())).containsExactlyInAnyOrderElementsOf(filled);
             assertThat(GrpcError.of(refusal).code()).isEqualTo("NOT_REPLICA");
             assertThat(GrpcError.of(refusal).metadata())
                     .containsEntry("partition", elsewhere.getFirst().toString())

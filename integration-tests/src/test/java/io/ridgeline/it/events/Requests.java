@@ -1,6 +1,9 @@
 package io.ridgeline.it.events;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ClientInterceptor;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.ridgeline.api.v1.AppendCondition;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.NewEvent;
@@ -65,5 +68,13 @@ public final class Requests {
             condition.setExactVersion(version);
         }
         return AppendCondition.newBuilder().setStream(condition).build();
+    }
+
+    /// {@return an interceptor with which a node reads only its own replicas}
+    public static ClientInterceptor localOnly() {
+        Metadata headers = new Metadata();
+        headers.put(
+                Metadata.Key.of("ridgeline-local-only", Metadata.ASCII_STRING_MARSHALLER), "true");
+        return MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 }

@@ -35,7 +35,7 @@ public final class Routing {
         GetRoutingResponse.Builder response = GetRoutingResponse.newBuilder();
         int first = 0;
         for (int slot = 1; slot <= Slots.COUNT; slot++) {
-            if (slot == Slots.COUNT || table.ofSlot(slot) != table.ofSlot(first)) {
+            if (slot == Slots.COUNT || !table.ofSlot(slot).equals(table.ofSlot(first))) {
                 response.addSlots(
                         SlotRange.newBuilder()
                                 .setCount(slot - first)

@@ -52,7 +52,7 @@ final class BoundsReading implements Reading {
                         ? partitions.requireLocal(partitions.partition(received.getPartition()))
                         : ofKey.owner();
         // After a split or merge, the key has another partition.
-        if (cursor == null || cursor.partition() != partition) {
+        if (cursor == null || !cursor.partition().equals(partition)) {
             if (!received.getStream().isEmpty()) {
                 context.access().requireStream(received.getStream());
             }

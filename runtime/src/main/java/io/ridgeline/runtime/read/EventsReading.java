@@ -160,7 +160,7 @@ final class EventsReading implements Reading {
         PartitionCursor current = part.cursor();
         cursor = current;
         ReadIndex.UpTo end =
-                current.partition() == part.partition()
+                current.partition().equals(part.partition())
                         ? readIndexes.of(part.partition())
                         : ReadIndex.UpTo.of(CallReadIndexes.readable(current.partition()));
         boolean any =

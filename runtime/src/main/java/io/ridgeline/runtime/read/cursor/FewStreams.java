@@ -80,8 +80,8 @@ final class FewStreams {
                     || !state.readable()) {
                 return Optional.empty();
             }
-            long last = log == partition ? lastIndex : state.watermark().index();
-            if (log != partition && state.end() == null) {
+            long last = log.equals(partition) ? lastIndex : state.watermark().index();
+            if (!log.equals(partition) && state.end() == null) {
                 return Optional.empty();
             }
             for (String prefix : prefixes) {

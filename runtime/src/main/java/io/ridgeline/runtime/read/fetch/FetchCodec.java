@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The values in the messages of fetches. The decoders throw [MalformedDataException].
 final class FetchCodec {
+    private static final List<Kind> KINDS = List.of(Kind.values());
+
     private FetchCodec() {}
 
     /// The kinds of requests. Their positions are part of the protocol.
@@ -59,6 +61,14 @@ final class FetchCodec {
         if (present != null) {
             value.accept(present, out);
         }
+    }
+
+    static void kind(Kind kind, ByteWriter out) {
+        out.u8(KINDS.indexOf(kind));
+    }
+
+    static Kind kind(ByteReader in) {
+        return KINDS.get(in.place(KINDS.size()));
     }
 
     static void partition(PartitionId partition, ByteWriter out) {

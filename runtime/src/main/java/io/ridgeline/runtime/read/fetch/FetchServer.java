@@ -54,7 +54,7 @@ final class FetchServer {
     void answer(ByteReader in, ByteWriter out) {
         ByteWriter result = new ByteWriter(256);
         try {
-            write(Kind.values()[in.place(Kind.values().length)], in, result);
+            write(FetchCodec.kind(in), in, result);
             out.u8(1);
             out.raw(result.finish());
         } catch (RuntimeException e) {

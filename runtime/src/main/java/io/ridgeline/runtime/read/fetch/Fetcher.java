@@ -321,14 +321,13 @@ public final class Fetcher implements LocalPartitions.Replicas {
                         }));
     }
 
-    @SuppressWarnings("EnumOrdinal") // See Kind.
     private CompletableFuture<ByteReader> send(
             NodeId node, Kind kind, Duration timeout, Consumer<ByteWriter> arguments) {
         return requests.ask(
                 node,
                 timeout,
                 out -> {
-                    out.u8(kind.ordinal());
+                    FetchCodec.kind(kind, out);
                     arguments.accept(out);
                 });
     }

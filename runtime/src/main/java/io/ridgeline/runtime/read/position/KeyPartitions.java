@@ -52,13 +52,13 @@ public record KeyPartitions(List<Partition> all) {
     ///
     /// @throws RefusedException if it is an ancestor that cannot be read at the moment
     public ReadIndex.UpTo endOf(Partition partition, ReadIndex.UpTo ofOwner) {
-        return partition == owner()
+        return partition.equals(owner())
                 ? ofOwner
                 : ReadIndex.UpTo.of(CallReadIndexes.readable(partition));
     }
 
     /// {@return the last entry to read in one of the partitions}
     public long lastIndex(Partition partition, long ownerIndex) {
-        return partition == owner() ? ownerIndex : partition.published().watermark().index();
+        return partition.equals(owner()) ? ownerIndex : partition.published().watermark().index();
     }
 }

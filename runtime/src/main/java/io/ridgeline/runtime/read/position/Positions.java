@@ -35,7 +35,7 @@ public final class Positions {
     public record Start(Partition partition, long sequence) {
         /// {@return the sequence if the place is in the given partition; otherwise -1}
         public long sequenceIn(Partition other) {
-            return other == partition ? sequence : -1;
+            return other.equals(partition) ? sequence : -1;
         }
     }
 
@@ -50,7 +50,7 @@ public final class Positions {
                         .orElse(ofKey.all().getFirst());
         long sequence = sequences.getOrDefault(newest.id(), -1L);
         long last = newest.published().lastSequence();
-        if (newest != ofKey.owner() && sequence > last) {
+        if (!newest.equals(ofKey.owner()) && sequence > last) {
             throw new RefusedException(ReadRefusals.beyondEnd(newest.id(), sequence, last));
         }
         return new Start(newest, sequence);
