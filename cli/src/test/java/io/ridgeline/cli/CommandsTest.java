@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -66,7 +69,7 @@ class CommandsTest {
         @Test
         void printsThePositionOfTheEvent() {
             String expected =
-                    "{\"partition\":%d,\"firstSequence\":0,\"lastSequence\":0,\"streams\":[{\"stream\":\"a\",\"firstVersion\":0,\"lastVersion\":0}],\"events\":[\"%s\"],\"duplicate\":%s}\n";
+                    "{\"partition\":%d,\"firstSequence\":0,\"lastSequence\":0,\"streams\":[{\"stream\":\"a\",\"firstVersion\":0,\"lastVersion\":0}],\"events\":[\"%s\"],\"duplicate\":%s,\"ordinal\":\"883320422400000000\",\"commitTime\":\"2026-11-01T00:00:00Z\"}\n";
             int partition = InMemoryEventStore.partitionOf("a");
             String[] append = {"append", "a", "--type", "T", "--id", ID, "--data", "{}"};
             assertThat(good(append)).isEqualTo(expected.formatted(partition, ID, false));
@@ -211,7 +214,9 @@ class CommandsTest {
                             + ID
                             + "\",\"stream\":\"größe\",\"version\":0,\"partition\":"
                             + InMemoryEventStore.partitionOf("k")
-                            + ",\"sequence\":0,\"type\":\"T\",\"data\":{\"n\":[1.10,\"ü\"]},"
+                            + ",\"sequence\":0,\"ordinal\":\""
+                            + InMemoryEventStore.NOW_ORDINAL
+                            + "\",\"commitTime\":\"2026-11-01T00:00:00Z\",\"type\":\"T\",\"data\":{\"n\":[1.10,\"ü\"]},"
                             + "\"metadata\":{\"by\":\"me\"},\"tags\":{\"a\":\"1=1\",\"b\":\"2\"},"
                             + "\"timestamp\":\"2026-11-01T00:00:00Z\",\"partitionKey\":\"k\"}\n";
             assertThat(good("get", ID)).isEqualTo(expected);
@@ -281,6 +286,87 @@ class CommandsTest {
             assertThat(good("subscribe", "--all", "--until-live", "--prefix", "b")).isEmpty();
             assertThat(good("subscribe", "--stream", "a", "--until-live", "--from", "end"))
                     .isEmpty();
+        }
+    }
+
+    @Nested
+    class Order {
+        private static final List<String> STREAMS = List.of("a", "b", "c", "d", "e");
+
+        Order() {
+            server.offerOrder();
+            STREAMS.forEach(stream -> store.append(stream, "T", 1));
+        }
+
+        private static List<String> streams(String out) {
+            return out.lines().map(it -> it.replaceFirst(".*?\"stream\":\"(.)\".*", "$1")).toList();
+        }
+
+        private String ordinalOf(String stream) {
+            return Long.toString(store.stream("", stream).getFirst().getOrdinal());
+        }
+
+        @Test
+        void isReadFromAnOrdinalOrATimeInBothDirections() {
+            assertThat(streams(good("read", "--all", "--ordered"))).isEqualTo(STREAMS);
+            assertThat(streams(good("read", "--all", "--after-ordinal", ordinalOf("c"))))
+                    .containsExactly("d", "e");
+            assertThat(
+                            streams(
+                                    good(
+                                            "read",
+                                            "--all",
+                                            "--backward",
+                                            "--from-time",
+                                            "2026-11-01T00:00:00.000032Z")))
+                    .containsExactly("b", "a");
+        }
+
+        @Test
+        void continuesFromThePrintedCheckpoint() {
+            String note = run("read", "--all", "--ordered", "--limit", "2").err().strip();
+            assertThat(note).startsWith("continue with --from-checkpoint ");
+            String checkpoint = note.substring(note.lastIndexOf(' ') + 1);
+            assertThat(
+                            streams(
+                                    good(
+                                            "subscribe",
+                                            "--all",
+                                            "--from-checkpoint",
+                                            checkpoint,
+                                            "--until-live")))
+                    .containsExactly("c", "d", "e");
+        }
+
+        @Test
+        void continuesFromAFileThatHasAPositionOrACheckpoint() {
+            String file = "--checkpoint-file=" + folder.resolve("place");
+            String out =
+                    good("subscribe", "--all", file, "--count", "1")
+                            + good("subscribe", "--all", "--ordered", file, "--count", "2")
+                            + good("subscribe", "--all", "--ordered", file, "--until-live");
+            assertThat(streams(out)).isEqualTo(STREAMS);
+            assertThat(bad(1, "subscribe", "--all", file)).contains("give these options again");
+        }
+
+        @Test
+        void warnsOfAStalledPartition() throws Exception {
+            server.stall(List.of(2));
+            CompletableFuture<CommandRun> running =
+                    CompletableFuture.supplyAsync(
+                            () -> run("subscribe", "--all", "--ordered", "--count", "1"));
+            Awaitility.await().until(() -> server.stallsSent() > 0);
+            server.stall(List.of());
+            store.append("f", "T", 1);
+            assertThat(running.get(10, TimeUnit.SECONDS).err())
+                    .contains("warning: waiting for partition 2,", "the subscription continues");
+        }
+
+        @Test
+        void isPassedToAnAppend() {
+            good("append", "f", "--type", "T", "--after", ordinalOf("e"));
+            assertThat(server.messages().getLast().getAppends(0).getAfterOrdinal())
+                    .hasToString(ordinalOf("e"));
         }
     }
 
@@ -513,7 +599,13 @@ class CommandsTest {
                             List.of("import", "--batch", "0"),
                             List.of("read"),
                             List.of("read", "--stream", "a", "--all"),
-                            List.of("read", "--all", "--backward"),
+                            List.of("read", "--all", "--backward", "--from", "1"),
+                            List.of("read", "--partition-key", "k", "--backward"),
+                            List.of("read", "--stream", "a", "--after-ordinal", "1"),
+                            List.of("read", "--all", "--after-ordinal", "9.0e17"),
+                            List.of("read", "--all", "--from-checkpoint", "7:0:12"),
+                            List.of("subscribe", "--all", "--from", "end", "--after-ordinal", "1"),
+                            List.of("append", "a", "--type", "T", "--after", "-1"),
                             List.of("read", "--all", "--partition-key", "k"),
                             List.of("read", "--partition", "-1"),
                             List.of("read", "--stream", "a", "--from", "-3"),

@@ -91,7 +91,12 @@ class CopyProperties {
         return IntStream.range(0, InMemoryEventStore.PARTITIONS)
                 .mapToObj(store::partition)
                 .flatMap(List::stream)
-                .map(event -> event.toBuilder().clearSequence().build())
+                .map(event ->
+                        event.toBuilder()
+                                .clearSequence()
+                                .clearOrdinal()
+                                .clearCommitMicros()
+                                .build())
                 .sorted(
                         Comparator.comparing(CopyProperties::key)
                                 .thenComparing(RecordedEvent::getStream)
@@ -104,7 +109,10 @@ class CopyProperties {
     }
 
     private static List<String> lines(CommandRun read) {
-        return read.out().lines().map(it -> it.replaceFirst(",\"sequence\":[0-9]+", "")).toList();
+        return read.out()
+                .lines()
+                .map(it -> it.replaceFirst(",\"sequence\":.*?(?=,\"type\":)", ""))
+                .toList();
     }
 
     @ParameterizedTest

@@ -94,6 +94,19 @@ class ValueFormsTest {
             Map.ofEntries(
                     entry("TIME", TIMES),
                     entry("UUID", IDS),
+                    entry(
+                            "ORDINAL",
+                            meaning(
+                                    "901234567890123457",
+                                    "901234567890123457",
+                                    "\"901234567890123457\"\n")),
+                    entry(
+                            "CHECKPOINT",
+                            meaning(
+                                    "AQ_x-7.a12",
+                                    "AQ_x-7.a12",
+                                    "\"AQ_x-7.a12\"",
+                                    "AQ_x\n  -7.a12\r\n")),
                     entry("POSITION", POSITIONS),
                     entry("N|POSITION", POSITIONS),
                     entry("N|POSITION|start|end", POSITIONS),

@@ -60,7 +60,9 @@ class CliIT {
                         "lastSequence",
                         "streams",
                         "events",
-                        "duplicate");
+                        "duplicate",
+                        "ordinal",
+                        "commitTime");
         assertThat(first.get("duplicate").asBoolean()).isFalse();
         assertThat(first.get("events")).hasSize(1);
         assertThat(first.get("streams").toString())
@@ -159,6 +161,10 @@ class CliIT {
         assertThat(event.get("version").asLong()).isZero();
         assertThat(event.get("partition")).isEqualTo(answer.get("partition"));
         assertThat(event.get("sequence")).isEqualTo(answer.get("firstSequence"));
+        assertThat(event.get("ordinal").textValue())
+                .isNotNull()
+                .isEqualTo(answer.get("ordinal").textValue());
+        assertThat(event.get("commitTime")).isEqualTo(answer.get("commitTime"));
         assertThat(event.get("type").asText()).isEqualTo("T");
         assertThat(event.get("data")).isEqualTo(Outcome.parse("{\"n\": [1, \"ü\"]}"));
         assertThat(event.get("metadata")).isEqualTo(Outcome.parse("{\"by\": \"me\"}"));

@@ -118,10 +118,10 @@ class ImportIT {
         }
     }
 
-    /// Removes the sequences, which differ between the stores.
+    /// Removes the sequences, ordinals and commit times, which differ between the stores.
     private static List<String> events(String exported) {
         return exported.lines()
-                .map(it -> it.replaceFirst(",\"sequence\":[0-9]+", ""))
+                .map(it -> it.replaceFirst(",\"sequence\":.*?(?=,\"type\":)", ""))
                 .sorted()
                 .toList();
     }

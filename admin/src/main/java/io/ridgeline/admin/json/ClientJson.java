@@ -20,7 +20,9 @@ public final class ClientJson {
                 .put("lastSequence", result.lastSequence())
                 .put("streams", result.streams(), ClientJson::of)
                 .put("events", result.eventIds())
-                .put("duplicate", result.isDuplicate());
+                .put("duplicate", result.isDuplicate())
+                .put("ordinal", Long.toString(result.lastOrdinal()))
+                .put("commitTime", result.commitTime().orElse(null));
     }
 
     private static JsonFields of(StreamVersions stream) {

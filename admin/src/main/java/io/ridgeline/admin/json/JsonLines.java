@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.List;
 
 /// Prints JSON objects, one per line. The names of the fields are part of the public interface.
@@ -53,6 +54,12 @@ public final class JsonLines {
             json.writeNumberField("version", event.version());
             json.writeNumberField("partition", Integer.toUnsignedLong(event.partition()));
             json.writeNumberField("sequence", event.sequence());
+            // A string, since JavaScript and jq would round the number.
+            json.writeStringField("ordinal", Long.toString(event.ordinal()));
+            Instant committed = event.commitTime().orElse(null);
+            if (committed != null) {
+                json.writeStringField("commitTime", committed.toString());
+            }
             json.writeStringField("type", event.type());
             if (!event.contentType().isEmpty()) {
                 json.writeStringField("contentType", event.contentType());

@@ -26,6 +26,40 @@ public final class Converters {
         }
     }
 
+    /// Accepts an ordinal also with the quotes of JSON.
+    public static final class Ordinal implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            try {
+                long ordinal = Long.parseLong(unquoted(text));
+                if (ordinal >= 0) {
+                    return ordinal;
+                }
+            } catch (NumberFormatException _) {
+                // Reported below.
+            }
+            throw new TypeConversionException(
+                    "'" + text + "' is not an ordinal: a whole number from 0, as --json prints it");
+        }
+    }
+
+    /// Accepts a checkpoint also with the quotes of JSON, or wrapped over several lines.
+    public static final class Checkpoint implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            if (text.contains(":")) {
+                throw new TypeConversionException(
+                        "'" + text + "' is not a checkpoint; a position goes into --from");
+            }
+            return unquoted(text);
+        }
+    }
+
+    /// {@return a value without white space and without the quotes of JSON}
+    public static String unquoted(String text) {
+        return text.replaceAll("\\s", "").replaceFirst("^\"(.*)\"$", "$1");
+    }
+
     static final class Servers implements ITypeConverter<ServerList> {
         @Override
         public ServerList convert(String text) {
@@ -64,7 +98,7 @@ public final class Converters {
     /// @throws IllegalArgumentException if it is something else
     public static Position position(String text) {
         try {
-            return Position.parse(text.replaceAll("\\s", "").replaceFirst("^\"(.*)\"$", "$1"));
+            return Position.parse(unquoted(text));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "'%s' is not a position, such as 7:0:1234 or CLUSTER/0:0:12,1:0:7"

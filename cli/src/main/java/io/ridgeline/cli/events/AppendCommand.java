@@ -99,13 +99,21 @@ public final class AppendCommand extends ClientCommand {
     @Option(names = "--schema-id", paramLabel = "N", description = "The id of the data's schema.")
     int schemaId;
 
+    @Option(
+            names = "--after",
+            paramLabel = "ORDINAL",
+            converter = Converters.Ordinal.class,
+            description =
+                    "The ordinal of an event that this one must follow, whatever the clocks say.")
+    long after;
+
     @Override
     public Integer call() throws IOException {
         Expect expected = expectation();
         EventData event = event();
         Terminal terminal = terminal();
         try (RidgelineClient client = connect()) {
-            Append append = append(client, event).expect(expected);
+            Append append = append(client, event).expect(expected).after(after);
             if (partitionKey != null) {
                 append.partitionKey(partitionKey);
             }

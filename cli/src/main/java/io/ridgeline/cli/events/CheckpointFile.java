@@ -4,6 +4,7 @@ import io.ridgeline.admin.SystemErrors;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.InputFiles;
 import io.ridgeline.client.Position;
+import io.ridgeline.client.SubscriptionBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,32 +12,53 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
-/// The file in which `subscribe` keeps its position.
+/// The file in which `subscribe` keeps its position, or with `--ordered` its checkpoint.
 record CheckpointFile(Path path) {
-    /// {@return the position; empty if the file is missing or empty}
+    private static final Pattern CHECKPOINT = Pattern.compile("[A-Za-z0-9_.-]{16,}");
+
+    /// {@return an action that makes a subscription continue from the file; empty if that is
+    /// missing or empty}
     ///
+    /// @param isOrdered whether the file may have a checkpoint instead of a position
     /// @throws IOException also if the file could not be replaced later
-    Optional<Position> open() throws IOException {
+    Optional<Consumer<SubscriptionBuilder>> open(boolean isOrdered) throws IOException {
         String text = Files.notExists(path) ? "" : InputFiles.text(path);
-        Optional<Position> position;
+        Optional<Consumer<SubscriptionBuilder>> start =
+                text.isEmpty() ? Optional.empty() : Optional.of(parse(text, isOrdered));
+        Files.delete(Files.writeString(next(), ""));
+        return start;
+    }
+
+    private Consumer<SubscriptionBuilder> parse(String text, boolean isOrdered) throws IOException {
+        String checkpoint = Converters.unquoted(text);
+        boolean isCheckpoint = CHECKPOINT.matcher(checkpoint).matches();
+        if (isCheckpoint && isOrdered) {
+            return builder -> builder.fromCheckpoint(checkpoint);
+        }
         try {
-            position = text.isEmpty() ? Optional.empty() : Optional.of(Converters.position(text));
+            Position position = Converters.position(text);
+            return builder -> builder.after(position);
         } catch (IllegalArgumentException e) {
             throw new IOException(
-                    path + ": its content is not a position; check the path, or choose a new file",
+                    path
+                            + ": its content is not a position; "
+                            + (isCheckpoint
+                                    ? "if --all --ordered has written it, give these options again. Otherwise, "
+                                    : "")
+                            + "check the path, or choose a new file",
                     e);
         }
-        Files.delete(Files.writeString(next(), ""));
-        return position;
     }
 
     /// Replaces the content atomically.
-    void save(Position position) {
+    void save(String place) {
         try {
             Files.writeString(
                     next(),
-                    position + "\n",
+                    place + "\n",
                     StandardOpenOption.CREATE,
                     StandardOpenOption.TRUNCATE_EXISTING,
                     StandardOpenOption.WRITE,

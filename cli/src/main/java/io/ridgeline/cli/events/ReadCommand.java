@@ -40,10 +40,14 @@ public final class ReadCommand extends ClientCommand {
                     "The first version, sequence, or offset of a key; or the position after which to begin.")
     @Nullable String from;
 
+    @Mixin OrderOptions order = new OrderOptions();
+
     @Option(names = "--limit", paramLabel = "N", description = "The maximum number of events.")
     @Nullable String limit;
 
-    @Option(names = "--backward", description = "Print the newest events first.")
+    @Option(
+            names = "--backward",
+            description = "Print the newest events first. With --all, it implies --ordered.")
     boolean backward;
 
     @Option(
@@ -59,9 +63,13 @@ public final class ReadCommand extends ClientCommand {
     public Integer call() {
         Source what = source.source();
         boolean all = what instanceof Source.Everything;
-        if (backward && (all || what instanceof Source.OneKey)) {
-            throw source.wrong("--backward needs --stream or --partition");
+        if (backward && what instanceof Source.OneKey) {
+            throw source.wrong("--backward needs --stream, --partition or --all");
+        } else if (backward && all && from != null) {
+            throw source.wrong(
+                    "--all --backward cannot begin at --from; use --after-ordinal, --from-time or --from-checkpoint");
         }
+        boolean isOrdered = order.check(source, from != null) || (all && backward);
         Position after = from != null && from.contains(":") ? Position.parse(from) : null;
         if (backward && after != null) {
             throw source.wrong("--backward needs a number in --from, not a position");
@@ -70,12 +78,23 @@ public final class ReadCommand extends ClientCommand {
         long count = limit == null ? -1 : source.number("--limit", limit);
         Terminal terminal = terminal();
         Instant earliest = since == null ? null : times.resolve("--since", since, terminal);
+        Instant committed =
+                order.time == null ? null : times.resolve("--from-time", order.time, terminal);
         try (RidgelineClient client = connect()) {
             Read read = client.read(what);
+            if (isOrdered) {
+                read.ordered();
+            }
             if (backward) {
                 read.backward();
             }
-            if (after != null) {
+            if (order.checkpoint != null) {
+                read.fromCheckpoint(order.checkpoint);
+            } else if (order.ordinal != null) {
+                read.afterOrdinal(order.ordinal);
+            } else if (committed != null) {
+                read.fromTime(committed);
+            } else if (after != null) {
                 read.after(after);
             } else if (first >= 0 && all) {
                 read.after(SourceOptions.before(client, first));
@@ -102,14 +121,16 @@ public final class ReadCommand extends ClientCommand {
                             && source.types.isEmpty()
                             && source.tags.isEmpty()
                             && since == null;
-            print(read, isWholeStream ? first : -1, terminal);
+            print(read, isWholeStream ? first : -1, isOrdered && count > 0, terminal);
         }
         return 0;
     }
 
     /// @param firstVersion the version that must come first unless it was trimmed; -1 for any
-    private void print(Read read, long firstVersion, Terminal terminal) {
+    /// @param isPage whether to tell the checkpoint for the next events
+    private void print(Read read, long firstVersion, boolean isPage, Terminal terminal) {
         EventPrinter printer = new EventPrinter(terminal, common.json);
+        String checkpoint;
         try (Progress progress = Progress.start(terminal, !common.json, "events found");
                 EventIterator events = read.iterator()) {
             progress.flushWith(printer::flush);
@@ -124,8 +145,12 @@ public final class ReadCommand extends ClientCommand {
                 progress.printing(() -> printer.print(event));
                 progress.add(1);
             }
+            checkpoint = isPage ? events.checkpoint() : "";
         } finally {
             printer.flush();
+        }
+        if (!checkpoint.isEmpty()) {
+            terminal.note("continue with --from-checkpoint " + checkpoint);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.Prefix;
+import io.ridgeline.cli.command.TimeOptions;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.client.EventHandler;
@@ -16,12 +17,15 @@ import io.ridgeline.client.Subscription;
 import io.ridgeline.client.SubscriptionBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +39,7 @@ import picocli.CommandLine.Option;
             "Resumes by itself after a lost connection. Runs until it is stopped, unless "
                     + "--count or --until-live is given, or the --partition is split or merged.",
             "",
-            "At its end, it prints the position for --from on standard error; with --json, only if it is stopped by a signal. Scripts should use --checkpoint-file."
+            "At its end, it prints the position for --from, or with --ordered the checkpoint for --from-checkpoint, on standard error; with --json, only if it is stopped by a signal. Scripts should use --checkpoint-file."
         })
 public final class SubscribeCommand extends ClientCommand {
     /// The time that a signal leaves for the last checkpoint.
@@ -51,6 +55,10 @@ public final class SubscribeCommand extends ClientCommand {
             description =
                     "start, end, or a version, sequence or position as for 'read' (${DEFAULT-VALUE}).")
     String from = "start";
+
+    @Mixin OrderOptions order = new OrderOptions();
+
+    @Mixin TimeOptions times = new TimeOptions();
 
     @Option(
             names = "--prefix",
@@ -86,6 +94,7 @@ public final class SubscribeCommand extends ClientCommand {
     @Override
     public Integer call() throws Exception {
         Source what = source.source();
+        boolean isOrdered = order.check(source, !from.equals("start"));
         Position after = from.contains(":") ? Position.parse(from) : null;
         long first =
                 after != null || from.equals("start") || from.equals("end")
@@ -96,13 +105,25 @@ public final class SubscribeCommand extends ClientCommand {
             return 0;
         }
         CheckpointFile file = checkpointFile == null ? null : new CheckpointFile(checkpointFile);
-        if (file != null) {
-            after = file.open().orElse(after);
-        }
+        Optional<Consumer<SubscriptionBuilder>> stored =
+                file == null ? Optional.empty() : file.open(isOrdered);
         Terminal terminal = terminal();
+        Instant committed =
+                order.time == null ? null : times.resolve("--from-time", order.time, terminal);
         try (RidgelineClient client = connect()) {
             SubscriptionBuilder builder = client.subscribe(what).name(name).limit(most);
-            if (after != null) {
+            if (isOrdered) {
+                builder.ordered();
+            }
+            if (stored.isPresent()) {
+                stored.get().accept(builder);
+            } else if (order.checkpoint != null) {
+                builder.fromCheckpoint(order.checkpoint);
+            } else if (order.ordinal != null) {
+                builder.afterOrdinal(order.ordinal);
+            } else if (committed != null) {
+                builder.fromTime(committed);
+            } else if (after != null) {
                 builder.after(after);
             } else if (from.equals("end")) {
                 builder.fromEnd();
@@ -182,6 +203,9 @@ public final class SubscribeCommand extends ClientCommand {
         private final EventPrinter printer;
         private final @Nullable CheckpointFile file;
 
+        /// The place of an ordered subscription; empty for others.
+        private volatile String checkpoint = "";
+
         Printing(Terminal terminal, @Nullable CheckpointFile file) {
             this.terminal = terminal;
             this.printer = new EventPrinter(terminal, common.json);
@@ -220,7 +244,27 @@ public final class SubscribeCommand extends ClientCommand {
         @Override
         public void onCheckpoint(Position position) {
             if (file != null) {
-                file.save(position);
+                file.save(checkpoint.isEmpty() ? position.toString() : checkpoint);
+            }
+        }
+
+        /// Saving waits for the disk, so it is left to the rarer [#onCheckpoint].
+        @Override
+        public void onOpaqueCheckpoint(String place) {
+            checkpoint = place;
+        }
+
+        @Override
+        public void onStalled(List<Integer> partitions) {
+            if (partitions.isEmpty()) {
+                terminal.note("the subscription continues");
+            } else {
+                terminal.warn(
+                        "STALLED",
+                        "waiting for %s %s, probably for lack of a quorum; see 'ridgeline health'"
+                                .formatted(
+                                        partitions.size() == 1 ? "partition" : "partitions",
+                                        PartitionNumbers.list(partitions)));
             }
         }
 
@@ -234,6 +278,10 @@ public final class SubscribeCommand extends ClientCommand {
 
         /// Saves or prints the position of a subscription that has ended.
         void report(Subscription subscription, boolean isSignalled) {
+            if (!checkpoint.isEmpty()) {
+                reportCheckpoint(isSignalled);
+                return;
+            }
             Position position;
             try {
                 position = subscription.position();
@@ -242,13 +290,23 @@ public final class SubscribeCommand extends ClientCommand {
                 return;
             }
             if (file != null) {
-                file.save(position);
+                file.save(position.toString());
             } else if (position.partitions().isEmpty()) {
                 return;
             } else if (common.json && isSignalled) {
                 terminal.err().println(new JsonFields().put("position", position));
             } else {
                 terminal.note("continue with --from " + position);
+            }
+        }
+
+        private void reportCheckpoint(boolean isSignalled) {
+            if (file != null) {
+                file.save(checkpoint);
+            } else if (common.json && isSignalled) {
+                terminal.err().println(new JsonFields().put("checkpoint", checkpoint));
+            } else {
+                terminal.note("continue with --from-checkpoint " + checkpoint);
             }
         }
     }

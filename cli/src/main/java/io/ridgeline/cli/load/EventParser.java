@@ -74,6 +74,8 @@ public final class EventParser extends JsonSource {
             }
             case "schemaId" -> put(name, schemaId());
             case "tags" -> tags();
+            // The target assigns its own.
+            case "ordinal", "commitTime" -> parser.skipChildren();
             case "version", "partition", "sequence" -> {
                 // These belong to the store that the event was read from.
                 if (parser.currentToken() == JsonToken.VALUE_NUMBER_INT

@@ -148,6 +148,7 @@ final class FakeMerge {
             if (!server.stalled.isEmpty()) {
                 frame.getHeartbeatBuilder().addAllStalledPartitions(server.stalled);
                 send(frame, request, answers);
+                server.stallsSent.incrementAndGet();
                 return;
             }
             List<RecordedEvent> events =

@@ -53,6 +53,7 @@ public final class FakeServer implements AutoCloseable {
     volatile int eventsPerMessage = 3;
     volatile boolean sharesReads;
     volatile boolean hasOrder;
+    final AtomicInteger stallsSent = new AtomicInteger();
     volatile List<Integer> stalled = List.of();
     final AtomicInteger shortReadsCalls = new AtomicInteger();
     volatile int breakingAfter = Integer.MAX_VALUE;
@@ -177,6 +178,11 @@ public final class FakeServer implements AutoCloseable {
     /// with the next append.
     public void stall(List<Integer> partitionsWithoutQuorum) {
         stalled = partitionsWithoutQuorum;
+    }
+
+    /// {@return the number of heartbeats that have named stalled partitions}
+    public int stallsSent() {
+        return stallsSent.get();
     }
 
     /// {@return the number of `ShortReads` calls, including refused ones}
