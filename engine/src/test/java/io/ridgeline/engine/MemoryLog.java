@@ -286,7 +286,12 @@ public final class MemoryLog implements PartitionLog, LogReader {
                 found.add(entry);
             }
         }
-        return direction == Direction.FORWARD ? found : found.reversed();
+        List<Entry> page = direction == Direction.FORWARD ? found : found.reversed();
+        if (!page.isEmpty() && damaged.contains(page.getFirst().index())) {
+            throw new StorageException(
+                    StorageException.Kind.DAMAGED, "index " + page.getFirst().index());
+        }
+        return page;
     }
 
     @Override

@@ -25,7 +25,8 @@ public interface Ports {
     void closed(ClosedTime closed);
 
     /// Makes the node's ceiling at least this time, on another thread. Once that is durable, the
-    /// owner calls `Shard.onCeilingSaved`. After a failure, the shard asks again.
+    /// owner calls `Shard.onCeilingSaved`. After a failure, or if a save of a lower time was under
+    /// way, the shard asks again.
     void saveCeiling(long time);
 
     /// Reports an event to logs, metrics and tests.

@@ -70,6 +70,12 @@ public final class CommitTimes {
         }
     }
 
+    /// The damaged entry may have been the last transaction, or have hidden it from [#load].
+    void onRepaired(Entry entry) {
+        onAppended(entry);
+        tryLoad();
+    }
+
     /// {@return a new transaction with its commit time, if the log has them} Call [#load] first.
     public Transaction assign(Transaction transaction) {
         return areAssigned()

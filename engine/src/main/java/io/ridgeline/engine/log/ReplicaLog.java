@@ -304,6 +304,7 @@ public final class ReplicaLog {
             reviewConfigurations();
             confirmProvenConfiguration();
         }
+        times.onRepaired(entry);
         return true;
     }
 

@@ -3,7 +3,9 @@ package io.ridgeline.engine.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.engine.MemoryBucket;
+import io.ridgeline.engine.MemoryLog;
 import io.ridgeline.engine.Protocol;
+import io.ridgeline.engine.Samples;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.HybridClock;
 import io.ridgeline.engine.context.NodeClock;
@@ -20,6 +22,8 @@ import io.ridgeline.engine.state.Placement;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Ordinals;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.quorum.Quorum;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
@@ -38,9 +42,9 @@ class ReplicaLogTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
 
+    private final MemoryBucket bucket = new MemoryBucket(1);
     private final ReplicaLog log =
-            new ReplicaLog(
-                    new NodeA(), new Placement(List.of(A), true), new MemoryBucket(1).open(P));
+            new ReplicaLog(new NodeA(), new Placement(List.of(A), true), bucket.open(P));
     private final Member self = new Member(A, log.storageId());
     private final Member other = new Member(B, new UUID(0, 0xB));
 
@@ -98,6 +102,31 @@ class ReplicaLogTest {
                 2);
 
         assertThat(standing()).isEqualTo(new Standing(List.of(B), false, false, false));
+    }
+
+    @Test
+    void aRepairRaisesTheClockToTheLastTransaction() {
+        MemoryLog storage = bucket.log(P);
+        Configuration configuration =
+                new Configuration(List.of(self, other), new Quorum(2, 2, 2), Protocol.COMMIT_TIMES);
+        log.append(
+                Entry.of(
+                        P, new LogPosition(1, 1), EntryKind.CONFIGURATION, configuration.encode()));
+        long time = Ordinals.TIME_MIN + 500;
+        Transaction transaction = Samples.request(1, 0).transaction();
+        transaction.assign(0, new long[1]);
+        Entry last = Entry.of(P, new LogPosition(2, 1), transaction.committedAt(time));
+        log.append(last);
+        storage.confirm(last.position());
+        storage.damage(2, 2);
+        NodeA restarted = new NodeA();
+        ReplicaLog reopened =
+                new ReplicaLog(restarted, new Placement(List.of(A, B), true), storage);
+        assertThat(restarted.clock().now()).isLessThan(time);
+
+        reopened.restore(last);
+
+        assertThat(restarted.clock().now()).isEqualTo(time);
     }
 
     @Test
