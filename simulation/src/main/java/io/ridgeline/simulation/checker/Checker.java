@@ -2,6 +2,7 @@ package io.ridgeline.simulation.checker;
 
 import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.Role;
@@ -49,6 +50,7 @@ public final class Checker implements DiskObserver {
     private final MessageChecker messages = new MessageChecker(this);
     private final ConfigurationChecker configurations = new ConfigurationChecker();
     private final LineageChecker lineage = new LineageChecker();
+    private final OrderChecker order = new OrderChecker();
     private int truncations;
 
     public Checker(Collection<PartitionId> partitions) {
@@ -58,13 +60,34 @@ public final class Checker implements DiskObserver {
     private void add(PartitionId partition) {
         logs.computeIfAbsent(
                 partition,
-                _ -> new LogTree(partition, new ChosenEvents(partition, history, lineage)));
+                _ -> new LogTree(partition, new ChosenEvents(partition, history, lineage, order)));
     }
 
     /// A layout plans further children.
     public void onPlanned(Lineage longer) {
         longer.partitions().forEach(this::add);
         lineage.onPlanned(longer);
+        order.onPlanned(longer);
+    }
+
+    /// {@return the checks of commit times}
+    public OrderChecker order() {
+        return order;
+    }
+
+    /// A node has heard of a closed time.
+    public void onClosed(ClosedTime closed) {
+        LogTree log = log(closed.partition());
+        if (closed.history() < log.history()) {
+            return;
+        }
+        if (!log.isChosen(closed.position())
+                || log.events().sequenceEnd(closed.position().index())
+                        != closed.lastSequence() + 1) {
+            throw new Violation(
+                    "closed times name confirmed positions", closed + "; " + log.describeNext());
+        }
+        order.onClosed(closed);
     }
 
     /// {@return the checks of splits and merges}

@@ -23,14 +23,20 @@ public final class ChosenEvents {
     private final PartitionId partition;
     private final OperationHistory history;
     private final LineageChecker lineage;
+    private final OrderChecker order;
     private final Map<IdKey, Entry> byId = new HashMap<>();
     private final Map<StreamKey, List<VersionAtIndex>> lastVersions = new HashMap<>();
     private final List<Long> sequenceEnds = new ArrayList<>();
     private final List<Entry> transactions = new ArrayList<>();
     private long nextSequence;
 
-    ChosenEvents(PartitionId partition, OperationHistory history, LineageChecker lineage) {
+    ChosenEvents(
+            PartitionId partition,
+            OperationHistory history,
+            LineageChecker lineage,
+            OrderChecker order) {
         this.lineage = lineage;
+        this.order = order;
         this.partition = partition;
         this.history = history;
     }
@@ -40,11 +46,13 @@ public final class ChosenEvents {
         if (entry.hasEvents()) {
             onTransaction(entry, entry.transaction());
         }
+        order.onChosen(entry);
         sequenceEnds.add(nextSequence);
     }
 
     /// Removes the events after an index, which a last-resort recovery has given up.
     void giveUpAfter(long index) {
+        order.giveUpAfter(partition, index);
         nextSequence = sequenceEnd(index);
         sequenceEnds.subList((int) index, sequenceEnds.size()).clear();
         transactions.removeIf(entry -> entry.index() > index);

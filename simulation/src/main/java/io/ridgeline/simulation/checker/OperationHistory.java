@@ -232,6 +232,7 @@ public final class OperationHistory {
         boolean matches =
                 appended.firstSequence() == transaction.firstSequence()
                         && appended.lastSequence() == transaction.lastSequence()
+                        && appended.lastTime() == transaction.lastTime()
                         && appended.streams().size() == transaction.streams().size();
         for (int i = 0; matches && i < appended.streams().size(); i++) {
             StreamVersions versions = appended.streams().get(i);

@@ -202,8 +202,10 @@ public final class KeyClient {
     public void send(SimNode node, Write write, Consumer<AppendResult> reply) {
         if (node.isUp()) {
             PartitionId partition = cluster.partitionsOf(write.key().name(), node).getLast();
+            cluster.causes().onRequest(node, write.transaction());
             Consumer<AppendResult> checked =
                     write.onAttempt()
+                            .andThen(result -> cluster.causes().onAnswer(node, result))
                             .andThen(result ->
                                     cluster.coverage()
                                             .count("key." + result.getClass().getSimpleName()))

@@ -63,6 +63,7 @@ public final class ClientRequests {
         Attempt attempt =
                 cluster.checker()
                         .onAttempt(operation, coordinatedEpoch(node, operation.partition()));
+        cluster.causes().onRequest(node, operation.transaction());
         int expectedGeneration = node.generation();
         open.add(new Open(node, expectedGeneration, cluster.queue().now() + timeoutNanos, attempt));
         node.submit((shard, now) ->
@@ -97,6 +98,7 @@ public final class ClientRequests {
         cluster.log(node, () -> "answers " + operation + ": " + result);
         cluster.trace().mix(operation.number() * 31L + number(result));
         cluster.checker().onResult(operation, attempt, result);
+        cluster.causes().onAnswer(node, result);
         if (result instanceof AppendResult.Appended appended
                 && !appended.duplicate()
                 && attempt.localEpoch() > 0

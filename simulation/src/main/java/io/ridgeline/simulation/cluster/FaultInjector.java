@@ -81,7 +81,7 @@ public final class FaultInjector {
                     WIPE,
                     HOLD_PAST_WIPE ->
                     injectDataLoss(fault, target);
-            case CLOCK_JUMP -> target.jumpClock((long) ((fault.amount() - 0.6) * 100_000));
+            case CLOCK_JUMP -> target.wall().jump((long) ((fault.amount() - 0.6) * 100_000));
             case MOVE_PARTITION -> move(fault);
             case REBUILD_REPLICA -> changeReplica(partitionOf(fault), other, Action.REBUILD);
             case DRAIN_REPLICA -> {
@@ -245,7 +245,7 @@ public final class FaultInjector {
                 if (fault.amount() > 0.5) {
                     // The new disk has no saved start time, and the clock is behind the last one
                     // (H8).
-                    target.jumpClock(-60_000);
+                    target.wall().jump(-60_000);
                 }
                 wipe(target);
                 restartLater(target, fault.forNanos());
@@ -300,7 +300,7 @@ public final class FaultInjector {
             return;
         }
         cluster.crash(node, true);
-        node.storage().wipe();
+        node.wipe();
         cluster.dataLoss().onLost(node);
     }
 

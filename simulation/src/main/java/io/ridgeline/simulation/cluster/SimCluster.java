@@ -3,7 +3,6 @@ package io.ridgeline.simulation.cluster;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.context.EngineEvent;
-import io.ridgeline.engine.context.HybridClock;
 import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.lineage.SlotSet;
@@ -70,6 +69,7 @@ public final class SimCluster {
     private final Connections connections;
     private final DataLossTracker dataLoss;
     private final SimTransactions transactions;
+    private final Causes causes;
     private final List<SimNode> nodes = new ArrayList<>();
     private final SortedMap<PartitionId, List<NodeId>> replicas = new TreeMap<>();
     private final Set<Incarnation> incarnations = new HashSet<>();
@@ -120,13 +120,14 @@ public final class SimCluster {
         this.connections = new Connections(queue, network, nodes, random.split("links", 0));
         this.dataLoss = new DataLossTracker(this);
         this.transactions = new SimTransactions(this);
+        this.causes = new Causes(checker.order(), random.split("causes", 0));
         this.checksMessages = plan.seed() % 3 == 1;
         this.collidingStarts = random.split("starts", 0).chance(0.3);
     }
 
     /// Some clusters start in the middle of an upgrade.
     private void installReleases(SeededRandom releases) {
-        if (releases.chance(0.3) && !plan.hasSplits()) {
+        if (releases.chance(0.3)) {
             nodes.forEach(node -> node.install(releases.chance(0.5)));
         }
     }
@@ -185,6 +186,11 @@ public final class SimCluster {
     /// {@return the transactions over several keys}
     public SimTransactions transactions() {
         return transactions;
+    }
+
+    /// {@return the times that clients have seen}
+    public Causes causes() {
+        return causes;
     }
 
     /// {@return the nodes}
@@ -340,7 +346,7 @@ public final class SimCluster {
             return;
         }
         long before = node.storage().startedAt();
-        long clock = node.wallMillis();
+        long clock = node.wall().micros() / 1_000;
         if (collidingStarts) {
             // Incarnations that started within the same second get the same start time.
             clock = clock / 1_000 * 1_000;
@@ -384,8 +390,7 @@ public final class SimCluster {
                         plan.adaptation(),
                         limits(),
                         timings(),
-                        node.versions(
-                                plan.hasQueries() ? Protocol.TRIMS - 1 : Protocol.VERSIONS.min()));
+                        node.versions(previousVersion()));
         checker.onStarted(incarnation, settings.versions());
         dataLoss.onOpened(node, bucket);
         log(node, () -> "starts as incarnation " + incarnation);
@@ -394,8 +399,16 @@ public final class SimCluster {
                 bucket,
                 new NodePorts(node, incarnation),
                 random.split("shard", node.index() * 1_000 + node.generation()),
-                new HybridClock(0, () -> 0, () -> 0),
-                0);
+                node.newClock(),
+                node.ceiling().saved());
+    }
+
+    /// {@return the highest log version of the previous release} It lacks a feature of this run.
+    private int previousVersion() {
+        if (plan.hasQueries()) {
+            return Protocol.TRIMS - 1;
+        }
+        return plan.hasOrderedReaders() ? Protocol.COMMIT_TIMES - 1 : Protocol.VERSIONS.min();
     }
 
     /// Kills a process.
@@ -471,11 +484,6 @@ public final class SimCluster {
 
     /// The ports through which the shard of a process acts.
     private final class NodePorts implements Ports {
-        @Override
-        public void closed(ClosedTime closed) {}
-
-        @Override
-        public void saveCeiling(long time) {}
 
         private final SimNode node;
         private final Incarnation incarnation;
@@ -519,6 +527,23 @@ public final class SimCluster {
                     index -> node.storage().isDamaged(partition, index));
             node.publish(partition, state);
             log(node, () -> "publishes p" + partition + " " + state);
+        }
+
+        @Override
+        public void closed(ClosedTime closed) {
+            if (node.generation() == generation) {
+                log(node, closed::toString);
+                coverage.count("closedTimes");
+                checker.onClosed(closed);
+                node.onClosed(closed);
+            }
+        }
+
+        @Override
+        public void saveCeiling(long time) {
+            if (node.generation() == generation) {
+                node.ceiling().save(time);
+            }
         }
 
         @Override

@@ -1,7 +1,10 @@
 package io.ridgeline.simulation.cluster;
 
 import io.ridgeline.engine.Protocol;
+import io.ridgeline.engine.context.HybridClock;
+import io.ridgeline.engine.context.NodeClock;
 import io.ridgeline.engine.shard.Shard;
+import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.simulation.time.EventQueue;
 import io.ridgeline.simulation.time.SeededRandom;
@@ -9,10 +12,14 @@ import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.ProtocolVersions;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,7 +52,11 @@ public final class SimNode {
     private final Deque<Input> inbox = new ArrayDeque<>();
     private final SortedMap<PartitionId, PartitionView> published = new TreeMap<>();
     private final Set<PartitionId> begun = new HashSet<>();
+    private final Map<PartitionId, ClosedTime> closed = new HashMap<>();
+    private final WallClock wall;
+    private final SimCeiling ceiling;
     private @Nullable Shard shard;
+    private @Nullable NodeClock clock;
     private @Nullable Incarnation incarnation;
     private int generation;
     private long nanoBase;
@@ -57,7 +68,7 @@ public final class SimNode {
     private long pausedSince = -1;
     private long slowSyncNanos;
     private long stalledUntil;
-    private long wallOffsetMillis;
+
     private boolean storageFailed;
     private boolean maintenanceDue;
     private boolean runsPreviousRelease;
@@ -77,6 +88,8 @@ public final class SimNode {
         this.storage = storage;
         this.overlapping = overlapping;
         this.syncNanos = syncNanos;
+        this.wall = new WallClock(queue);
+        this.ceiling = new SimCeiling(this, queue, random.split("ceiling", 0), syncNanos);
     }
 
     /// {@return the number of the node, from 0}
@@ -166,12 +179,55 @@ public final class SimNode {
         return queue.now() + nanoBase;
     }
 
-    long wallMillis() {
-        return SimCluster.START_MILLIS + queue.now() / 1_000_000 + wallOffsetMillis;
+    /// {@return the wall clock}
+    public WallClock wall() {
+        return wall;
     }
 
-    void jumpClock(long millis) {
-        wallOffsetMillis += millis;
+    /// {@return the ceiling on the disk}
+    public SimCeiling ceiling() {
+        return ceiling;
+    }
+
+    /// {@return the hybrid clock of the running process, or of the last one}
+    public NodeClock clock() {
+        return Objects.requireNonNull(clock);
+    }
+
+    /// {@return the hybrid clock for a new process, which knows nothing of the earlier ones}
+    NodeClock newClock() {
+        long origin =
+                random.split("clock", generation).between(-1_000_000_000_000L, 1_000_000_000_000L);
+        clock = new HybridClock(index, () -> origin + queue.now(), wall::micros);
+        return clock;
+    }
+
+    /// Puts the hybrid clock ahead, as a client can with the time that it passes.
+    public void pushClock(long millis) {
+        if (isUp()) {
+            clock().raise(clock().now() + Ordinals.spanOf(millis * 1_000));
+        }
+    }
+
+    /// Asks once that all partitions close a time.
+    public void requestClosing(long time) {
+        submit((own, now) -> own.onCloseWanted(time, now));
+    }
+
+    /// {@return the latest closed time of a partition that the process has heard of, or null}
+    public @Nullable ClosedTime closed(PartitionId partition) {
+        return closed.get(partition);
+    }
+
+    void onClosed(ClosedTime time) {
+        closed.merge(
+                time.partition(), time, (known, heard) -> heard.isLaterThan(known) ? heard : known);
+    }
+
+    /// Replaces the disk with an empty one.
+    public void wipe() {
+        storage.wipe();
+        ceiling.wipe();
     }
 
     void startProcess(Incarnation newIncarnation, Shard newShard) {
@@ -199,6 +255,7 @@ public final class SimNode {
         inbox.clear();
         published.clear();
         begun.clear();
+        closed.clear();
         storage.onProcessEnd();
     }
 

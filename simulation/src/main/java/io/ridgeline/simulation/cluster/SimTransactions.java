@@ -81,13 +81,14 @@ public final class SimTransactions {
             long timeoutNanos,
             Consumer<TransactionResult> reply) {
         if (node.isUp()) {
+            cluster.causes().onRequest(node, transaction.transaction());
             driver(node)
                     .start(
                             transaction.transaction(),
                             node.nowNanos() + timeoutNanos,
                             transaction
                                     .onRequest()
-                                    .andThen(counter("transaction."))
+                                    .andThen(observer(node, "transaction."))
                                     .andThen(reply));
         }
     }
@@ -101,11 +102,14 @@ public final class SimTransactions {
             long timeoutNanos,
             Consumer<TransactionResult> reply) {
         if (node.isUp()) {
+            cluster.causes().onRequest(node, transfer.transaction());
             driver(node)
                     .start(
                             transfer.transaction(),
                             node.nowNanos() + timeoutNanos,
-                            transfer.onRequest().andThen(counter("transfer.")).andThen(reply));
+                            transfer.onRequest()
+                                    .andThen(observer(node, "transfer."))
+                                    .andThen(reply));
         }
     }
 
@@ -199,20 +203,28 @@ public final class SimTransactions {
         public void submit(ExecuteTransaction request) {
             if (random.chance(delayChance / 3)) {
                 Part copy = new Part(request.transaction().copy(), request.conditions());
+                long after = node.clock().latest();
                 cluster.queue()
                         .after(
                                 longDelay(),
                                 () ->
-                                        send(
-                                                random.pick(cluster.nodes()),
+                                        sendAgain(
                                                 Objects.requireNonNull(request.step()),
                                                 copy,
-                                                longDelay(),
-                                                _ -> {}));
+                                                after));
             }
             schedule(
                     random.chance(delayChance) ? longDelay() : 0,
                     () -> node.submit((shard, now) -> shard.onExecute(request, now)));
+        }
+
+        /// Like any forwarded request, the copy carries the clock of its sender (O2).
+        private void sendAgain(TransactionStep step, Part copy, long after) {
+            SimNode receiver = random.pick(cluster.nodes());
+            if (receiver.isUp()) {
+                receiver.clock().raise(after);
+            }
+            send(receiver, step, copy, longDelay(), _ -> {});
         }
 
         private long longDelay() {
@@ -232,7 +244,14 @@ public final class SimTransactions {
         }
     }
 
-    private Consumer<TransactionResult> counter(String prefix) {
-        return result -> cluster.coverage().count(prefix + result.getClass().getSimpleName());
+    private Consumer<TransactionResult> observer(SimNode node, String prefix) {
+        return result -> {
+            if (result
+                    instanceof
+                    TransactionResult.Committed(Map<String, AppendResult.Appended> byKey)) {
+                byKey.values().forEach(part -> cluster.causes().onAnswer(node, part));
+            }
+            cluster.coverage().count(prefix + result.getClass().getSimpleName());
+        };
     }
 }

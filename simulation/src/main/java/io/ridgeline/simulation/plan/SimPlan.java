@@ -82,6 +82,11 @@ public record SimPlan(
         return Math.floorMod(seed, 60) == 34;
     }
 
+    /// {@return whether readers ask for the cluster order, while the wall clocks are wrong}
+    public boolean hasOrderedReaders() {
+        return Math.floorMod(seed, 7) == 0 || hasSplits();
+    }
+
     /// {@return the same plan with other faults}
     public SimPlan withFaults(List<Fault> others) {
         return with(nodes, replicas, clients, appendsPerClient, faultNanos, network, others);

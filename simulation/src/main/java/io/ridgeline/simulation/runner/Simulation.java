@@ -2,12 +2,14 @@ package io.ridgeline.simulation.runner;
 
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.client.KeyClient;
+import io.ridgeline.simulation.client.OrderedReaders;
 import io.ridgeline.simulation.client.QueryClient;
 import io.ridgeline.simulation.client.SimClient;
 import io.ridgeline.simulation.client.SplitOperator;
 import io.ridgeline.simulation.client.Subscriber;
 import io.ridgeline.simulation.client.TransactionClient;
 import io.ridgeline.simulation.cluster.ClientRequests;
+import io.ridgeline.simulation.cluster.ClockFaults;
 import io.ridgeline.simulation.cluster.FaultInjector;
 import io.ridgeline.simulation.cluster.LivenessChecker;
 import io.ridgeline.simulation.cluster.SimCluster;
@@ -77,6 +79,7 @@ public final class Simulation {
             new FaultInjector(cluster).heal();
             finish(cluster, liveness, requests, subscribers);
             driver.keyClient().requireEverythingRead(liveness);
+            driver.orderedReaders().requireEverythingRead(liveness);
         } catch (RuntimeException | StackOverflowError e) {
             return result(cluster, e);
         }
@@ -101,6 +104,11 @@ public final class Simulation {
         FaultInjector faults = new FaultInjector(cluster);
         LivenessChecker liveness = new LivenessChecker(cluster, requests);
         SeededRandom random = cluster.split("play", 0);
+        OrderedReaders ordered = new OrderedReaders(cluster);
+        if (plan.hasOrderedReaders()) {
+            new ClockFaults(cluster).schedule(plan.faultNanos());
+            ordered.start(plan.faultNanos());
+        }
         for (SimNode node : cluster.nodes()) {
             long late = random.chance(0.1) ? random.between(0L, 4 * SECOND) : 0;
             cluster.queue().at(late + random.between(0L, SECOND / 10), () -> cluster.start(node));
@@ -145,6 +153,7 @@ public final class Simulation {
         }
         finish(cluster, liveness, requests, subscribers);
         keys.requireEverythingRead(liveness);
+        ordered.requireEverythingRead(liveness);
     }
 
     private static void finish(

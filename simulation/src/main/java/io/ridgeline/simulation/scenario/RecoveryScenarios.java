@@ -89,6 +89,9 @@ final class RecoveryScenarios {
     static void random(ScenarioDriver driver) {
         SeededRandom random = driver.cluster().split("recovery", 0);
         List<SimNode> nodes = driver.cluster().nodes();
+        if (driver.cluster().plan().seed() % 3 == 0) {
+            driver.readInOrderWithWrongClocks();
+        }
         driver.startUpgraded();
         for (int round = 0; round < 2; round++) {
             SimNode survivor = nodes.get(random.between(0, nodes.size() - 1));
@@ -163,6 +166,9 @@ final class RecoveryScenarios {
                 status.fenced() && status.last().equals(last),
                 "replicas of an old history are fenced",
                 status.toString());
+        // It is refused until the node has heard of the coordinator, which a failback may just
+        // change.
+        driver.await("known coordinator", 1, () -> driver.status(node).coordinator() != null);
         CommandResult result =
                 driver.command(node, reply -> new AdminCommand.Rejoin(PARTITION, last, reply));
         require(

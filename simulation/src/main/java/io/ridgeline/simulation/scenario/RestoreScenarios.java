@@ -9,8 +9,10 @@ import io.ridgeline.engine.state.Origin;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.simulation.checker.Operation;
+import io.ridgeline.simulation.cluster.SimCluster;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.time.SeededRandom;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.UUID;
 final class RestoreScenarios {
     private static final UUID ID = new UUID(1, 1);
     private static final int EVENTS = 6;
+    private static final long HOUR_MILLIS = 3_600_000;
     private static final Origin ORIGIN =
             new Origin(
                     ID,
@@ -43,7 +46,12 @@ final class RestoreScenarios {
                                 "RESTORE_IN_ORDER",
                                 "RESTORE_IS_COMPLETE"),
                         new Scenario.Setup(3),
-                        RestoreScenarios::coordinatorFails));
+                        RestoreScenarios::coordinatorFails),
+                new Scenario(
+                        "O12: a reader waits during a restore",
+                        List.of("RESTORE_CLOSES_NOTHING"),
+                        new Scenario.Setup(3),
+                        RestoreScenarios::readerWaits));
     }
 
     private static void partitionHasEvents(ScenarioDriver driver) {
@@ -57,7 +65,7 @@ final class RestoreScenarios {
         driver.startAll();
         driver.run(0.5);
         SimNode a = driver.awaitCoordinator();
-        List<Transaction> backup = backup(driver);
+        List<Transaction> backup = backup(driver, 1, HOUR_MILLIS);
         requireDone(begin(driver, a));
         requireClientRefused(driver, a);
         requireDone(append(driver, a, backup.subList(0, 2)));
@@ -92,6 +100,18 @@ final class RestoreScenarios {
         requireRestoredAfterPowerCut(driver);
     }
 
+    private static void readerWaits(ScenarioDriver driver) {
+        driver.cluster().nodes().forEach(node -> node.install(false));
+        SimNode a = driver.startAll();
+        driver.run(0.5);
+        requireDone(begin(driver, a));
+        a.requestClosing(a.clock().now());
+        driver.run(0.1);
+        requireDone(append(driver, a, backup(driver, 0, -HOUR_MILLIS)));
+        requireDone(finish(driver, a));
+        driver.await("closed time", 1, () -> a.closed(PARTITION) != null);
+    }
+
     /// Requires the events of the backup, and one of a client.
     private static void requireRestoredAfterPowerCut(ScenarioDriver driver) {
         List<SimNode> nodes = driver.cluster().nodes();
@@ -115,9 +135,18 @@ final class RestoreScenarios {
         SeededRandom random = driver.cluster().split("restore", 0);
         List<SimNode> nodes = driver.cluster().nodes();
         nodes.forEach(node -> node.install(false));
+        if (random.chance(0.5)) {
+            driver.readInOrderWithWrongClocks();
+        }
         driver.startAll();
         driver.run(2);
-        List<Transaction> backup = backup(driver);
+        // The backup may begin before log version 6, and may come from a cluster whose clock was
+        // ahead.
+        List<Transaction> backup =
+                backup(
+                        driver,
+                        random.between(0, EVENTS),
+                        random.between(-HOUR_MILLIS, HOUR_MILLIS));
         requireDone(begin(driver, driver.awaitCoordinator()));
         SimNode wipeable = nodes.size() < 3 ? null : nodes.get(random.between(0, nodes.size() - 1));
         for (int left = random.between(5, 40); left > 0; left--) {
@@ -173,13 +202,19 @@ final class RestoreScenarios {
         requireRestoredAfterPowerCut(driver);
     }
 
-    private static List<Transaction> backup(ScenarioDriver driver) {
+    /// @param untimed the number of events without a commit time
+    /// @param atMillis the time of the others, from the beginning of the run
+    private static List<Transaction> backup(ScenarioDriver driver, int untimed, long atMillis) {
+        long time = Ordinals.atMicros((SimCluster.START_MILLIS + atMillis) * 1_000);
         List<Transaction> backup = new ArrayList<>();
         for (int sequence = 0; sequence < EVENTS; sequence++) {
             Operation operation = driver.operation("restored");
             driver.cluster().checker().onAttempt(operation, 0);
             Transaction transaction = operation.transaction();
             transaction.assign(sequence, new long[] {sequence});
+            if (sequence >= untimed) {
+                transaction = transaction.committedAt(time + sequence);
+            }
             backup.add(Transaction.parse(transaction.payload()));
         }
         return backup;

@@ -17,9 +17,11 @@ import io.ridgeline.engine.state.Role;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.client.KeyClient;
+import io.ridgeline.simulation.client.OrderedReaders;
 import io.ridgeline.simulation.client.QueryClient;
 import io.ridgeline.simulation.client.TransactionClient;
 import io.ridgeline.simulation.cluster.ClientRequests;
+import io.ridgeline.simulation.cluster.ClockFaults;
 import io.ridgeline.simulation.cluster.SimCluster;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.network.NetworkProfile;
@@ -60,6 +62,7 @@ public final class ScenarioDriver {
     private final ClientRequests requests;
     private final SeededRandom random;
     private final KeyClient keyClient;
+    private final OrderedReaders orderedReaders;
     private final List<SimNetwork.Hold> holds = new ArrayList<>();
 
     /// @param cluster a cluster whose nodes are not started yet
@@ -67,6 +70,7 @@ public final class ScenarioDriver {
         this.cluster = cluster;
         this.requests = requests;
         this.keyClient = new KeyClient(cluster);
+        this.orderedReaders = new OrderedReaders(cluster);
         this.random = cluster.split("director", 0);
     }
 
@@ -111,6 +115,17 @@ public final class ScenarioDriver {
     /// {@return the client that follows keys through splits and merges}
     public KeyClient keyClient() {
         return keyClient;
+    }
+
+    /// {@return the ordered readers, which a script may start}
+    public OrderedReaders orderedReaders() {
+        return orderedReaders;
+    }
+
+    /// Adds ordered readers and wrong clocks to a random script, before its nodes start.
+    void readInOrderWithWrongClocks() {
+        new ClockFaults(cluster).schedule(10 * SECOND);
+        orderedReaders.start(10 * SECOND);
     }
 
     /// {@return a client for queries}
@@ -289,7 +304,7 @@ public final class ScenarioDriver {
     /// Kills a process and deletes its disk.
     public void wipe(SimNode node) {
         cluster.crash(node, true);
-        node.storage().wipe();
+        node.wipe();
     }
 
     /// Starts a process.
@@ -385,11 +400,15 @@ public final class ScenarioDriver {
 
     /// {@return a new append with one event}
     public Operation operation(String stream, AppendCondition... conditions) {
+        return operation(PARTITION, stream, conditions);
+    }
+
+    Operation operation(PartitionId partition, String stream, AppendCondition... conditions) {
         NewEvent event =
                 new NewEvent(random.uuid(), stream, "opened", "", 0, 0, List.of(), EMPTY, DATA);
         return cluster.checker()
                 .history()
-                .add(PARTITION, stream, List.of(event), List.of(conditions));
+                .add(partition, stream, List.of(event), List.of(conditions));
     }
 
     /// Sends an append to a node.
