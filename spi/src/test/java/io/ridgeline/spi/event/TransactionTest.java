@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /// Two streams under one key, with tags, metadata and data of some length.
@@ -68,6 +69,95 @@ class TransactionTest {
         }
         assertThat(events.next()).isFalse();
         assertThat(versions).containsExactly(4L, 0L, 5L);
+    }
+
+    @Nested
+    class ACommitTime {
+        private static final long TIME = Ordinals.TIME_MIN + 1_024;
+
+        @Test
+        void followsTheUnchangedEvents() {
+            ByteBuffer untimed = assigned().payload();
+            ByteBuffer expected =
+                    ByteBuffer.allocate(untimed.remaining() + Transaction.COMMIT_TIME_BYTES)
+                            .put(untimed)
+                            .putLong(TIME)
+                            .flip();
+
+            assertThat(assigned().committedAt(TIME).payload()).isEqualTo(expected);
+            assertThat(assigned().copy().committedAt(TIME).payload()).isEqualTo(expected);
+            assertThat(Transaction.parse(assigned().payload()).committedAt(TIME).payload())
+                    .isEqualTo(expected);
+        }
+
+        @Test
+        void givesTheEventsConsecutiveOrdinals() {
+            Transaction read = Transaction.parse(assigned().committedAt(TIME).payload());
+
+            assertThat(read.commitTime()).isEqualTo(TIME);
+            assertThat(Ordinals.of(new PartitionId(1), read, 1)).isEqualTo(TIME + 1);
+            assertThat(read.lastTime()).isEqualTo(TIME + 2);
+            assertThat(read.sameContent(assigned())).isTrue();
+        }
+
+        @Test
+        void isZeroIfThereIsNone() {
+            Transaction read = Transaction.parse(assigned().payload());
+
+            assertThat(List.of(read.commitTime(), read.lastTime())).containsOnly(0L);
+            assertThat(Ordinals.of(new PartitionId(1), read, 1)).isEqualTo((1L << 36) + 101);
+        }
+
+        @Test
+        void doesNotOverwriteTheBytesAfterAParsedTransaction() {
+            ByteBuffer payload = assigned().payload();
+            int length = payload.remaining();
+            ByteBuffer frame =
+                    ByteBuffer.allocate(length + 50).put(40, payload, payload.position(), length);
+
+            Transaction timed = Transaction.parse(frame.slice(40, length)).committedAt(TIME);
+
+            assertThat(frame.getLong(40 + length)).isZero();
+            assertThat(List.of(timed.firstVersion(0), timed.firstVersion(1)))
+                    .containsExactly(4L, 0L);
+            assertThat(timed.sameContent(assigned())).isTrue();
+        }
+
+        @Test
+        void survivesAPurge() {
+            Entry entry =
+                    Entry.of(
+                            new PartitionId(1),
+                            new LogPosition(5, 1),
+                            assigned().committedAt(TIME));
+
+            Entry purged = entry.purge(_ -> true);
+
+            assertThat(purged.transaction().firstEvent().isPurged()).isTrue();
+            assertThat(purged.transaction().commitTime()).isEqualTo(TIME);
+            assertThat(purged.originalChecksum()).isEqualTo(entry.checksum());
+        }
+
+        @Test
+        void isAssignedOnceAndWithinTheRangeOfTheClock() {
+            assertThatThrownBy(() -> assigned().committedAt(TIME).committedAt(TIME + 1))
+                    .isInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(() -> assigned().committedAt(Ordinals.TIME_MIN - 1))
+                    .isInstanceOf(IllegalArgumentException.class);
+        }
+
+        @Test
+        void isTheOnlyThingThatMayFollowTheEvents() {
+            ByteBuffer timed = assigned().committedAt(TIME).payload().slice();
+            int length = timed.remaining();
+            ByteBuffer tooLow = ByteBuffer.allocate(length).put(0, timed, 0, length - Long.BYTES);
+            ByteBuffer tooLong = ByteBuffer.allocate(length + 1).put(0, timed, 0, length);
+
+            for (ByteBuffer wrong : List.of(timed.slice(0, length - 1), tooLow, tooLong)) {
+                assertThatThrownBy(() -> Transaction.parse(wrong))
+                        .isInstanceOf(MalformedDataException.class);
+            }
+        }
     }
 
     @Test
