@@ -48,6 +48,8 @@ public final class Comparison implements Callable<Integer> {
                     List.of("--seconds", "--warm-up"),
                     "--writes",
                     List.of("--seconds", "--warm-up", "--previous"),
+                    "--order",
+                    List.of("--seconds", "--previous"),
                     "--searches",
                     List.of("--in-postgres"),
                     "--commands",
@@ -152,10 +154,15 @@ public final class Comparison implements Callable<Integer> {
     boolean onlyWrites;
 
     @Option(
+            names = "--order",
+            description = "Only measure the cost of the cluster order. Prints a table.")
+    boolean onlyOrder;
+
+    @Option(
             names = "--previous",
             paramLabel = "CHECKOUT",
             description =
-                    "For --writes and --targets: an earlier release, whose CPU time is compared.")
+                    "For --writes, --order and --targets: an earlier release to compare with.")
     @Nullable Path previous;
 
     @Option(
@@ -207,6 +214,10 @@ public final class Comparison implements Callable<Integer> {
                     System.out.print(
                             new WritesTable(root, previous, folder, seconds, warmUpSeconds)
                                     .measure()));
+        }
+        if (onlyOrder) {
+            inNewFolder((_, folder) ->
+                    System.out.print(new OrderTable(root, previous, folder, seconds).measure()));
         }
         if (withBaseline) {
             inNewFolder(this::compareWithBaseline);

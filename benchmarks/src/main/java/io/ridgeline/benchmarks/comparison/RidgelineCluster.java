@@ -60,6 +60,19 @@ final class RidgelineCluster implements RatedContender {
         this.nodes = ready(output);
     }
 
+    /// Starts the nodes of a checkout once its caches of the JVM are trained, which would disturb
+    /// the measurements.
+    static RidgelineCluster trained(Path checkout, Path folder, int nodes, int seconds)
+            throws IOException {
+        Processes.run(
+                List.of(
+                        "env",
+                        "RIDGELINE_CACHES=wait",
+                        checkout.resolve("ridgeline").toString(),
+                        "--version"));
+        return new RidgelineCluster(checkout, folder, nodes, seconds, 0);
+    }
+
     /// {@return the addresses that the nodes have printed; empty until all are ready}
     private static List<JsonNode> ready(Path output) {
         List<JsonNode> found = new ArrayList<>();

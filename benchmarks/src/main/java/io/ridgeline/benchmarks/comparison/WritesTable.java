@@ -64,11 +64,8 @@ final class WritesTable {
     }
 
     private RidgelineCluster start(Path checkout, String name) throws IOException {
-        String script = checkout.resolve("ridgeline").toString();
-        // Otherwise the training run for the caches of the JVM would disturb the measurements.
-        Processes.run(List.of("env", "RIDGELINE_CACHES=wait", script, "--version"));
-        return new RidgelineCluster(
-                checkout, Files.createDirectory(folder.resolve(name)), NODES, turnSeconds, 0);
+        return RidgelineCluster.trained(
+                checkout, Files.createDirectory(folder.resolve(name)), NODES, turnSeconds);
     }
 
     /// {@return the results of the steps}
@@ -83,7 +80,8 @@ final class WritesTable {
 
     private void compareStart(AppendLoad load) throws IOException {
         Measurement early = warmUp("Ridgeline", load).get(1);
-        Measurement warm = takeTurns("warm", _ -> load.append(MANY_CALLERS, turn)).getFirst();
+        Measurement warm =
+                Turns.take("warm", TURNS, _ -> load.append(MANY_CALLERS, turn)).getFirst();
         String name =
                 "64 callers in seconds %d to %d after a start, to the warm rate"
                         .formatted(step.toSeconds(), 2 * step.toSeconds());
@@ -95,8 +93,9 @@ final class WritesTable {
                 AppendLoad earlier = new AppendLoad(cluster)) {
             warmUp("the earlier release", earlier);
             List<Measurement> medians =
-                    takeTurns(
+                    Turns.take(
                             "Ridgeline, the earlier release",
+                            TURNS,
                             _ -> load.append(MANY_CALLERS, turn),
                             _ -> earlier.append(MANY_CALLERS, turn));
             // Seconds for 100,000 appends.
@@ -112,8 +111,9 @@ final class WritesTable {
         try (Contender baseline = new BaselineCluster(folder, turnSeconds, TURN_WARM_UP_SECONDS)) {
             repeatForAStep(round -> baseline.append(MANY_CALLERS, round));
             List<Measurement> medians =
-                    takeTurns(
+                    Turns.take(
                             "Ridgeline, baseline",
+                            TURNS,
                             _ -> load.append(MANY_CALLERS, turn),
                             round -> baseline.append(MANY_CALLERS, round));
             addRates("64 callers, to the bare log", medians.getFirst(), medians.getLast(), 0.45);
@@ -123,8 +123,9 @@ final class WritesTable {
     private void compareTransactions(AppendLoad load) throws IOException {
         load.appendAcross(TRANSACTION_CALLERS, step.multipliedBy(3));
         List<Measurement> medians =
-                takeTurns(
+                Turns.take(
                         "transactions, appends",
+                        TURNS,
                         _ -> load.appendAcross(TRANSACTION_CALLERS, turn),
                         _ -> load.append(TRANSACTION_CALLERS, turn));
         addRates(
@@ -139,8 +140,9 @@ final class WritesTable {
                 Contender redis = new Redis(folder, NODES, turnSeconds, TURN_WARM_UP_SECONDS)) {
             load.append(1, step);
             List<Measurement> medians =
-                    takeTurns(
+                    Turns.take(
                             "Ridgeline, PostgreSQL, Redis",
+                            TURNS,
                             _ -> load.append(1, turn),
                             round -> postgres.append(1, round),
                             round -> redis.append(1, round));
@@ -149,32 +151,11 @@ final class WritesTable {
         }
     }
 
-    private interface Side {
-        /// @param round the number of the turn, from 1
-        Measurement measure(int round) throws IOException;
-    }
-
-    private void repeatForAStep(Side side) throws IOException {
+    private void repeatForAStep(Turns.Side side) throws IOException {
         long end = System.nanoTime() + step.toNanos();
         while (System.nanoTime() - end < 0) {
             side.measure(1);
         }
-    }
-
-    /// {@return the medians of each side}
-    private static List<Measurement> takeTurns(String names, Side... sides) throws IOException {
-        List<List<Measurement>> results = new ArrayList<>();
-        for (int i = 0; i < sides.length; i++) {
-            results.add(new ArrayList<>());
-        }
-        for (int round = 1; round <= TURNS; round++) {
-            for (int i = 0; i < sides.length; i++) {
-                results.get(i).add(sides[i].measure(round));
-            }
-        }
-        // Standard output has nothing but the table.
-        System.err.println(names + ": " + results);
-        return results.stream().map(Measurement::median).toList();
     }
 
     private void addRates(String name, Measurement ours, Measurement theirs, double target) {
