@@ -38,6 +38,7 @@ import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.TestEnvironment;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Slots;
 import io.ridgeline.storage.postgres.TestDatabase;
 import java.io.IOException;
@@ -47,6 +48,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -115,20 +117,24 @@ class BackupIT {
                         EventData.json("Placed", "{}")
                                 .withCreated(Instant.now().plus(Duration.ofDays(9))))
                 .send();
-        IntStream.range(0, PARTITIONS)
-                .mapToObj(each ->
-                        client.append(streamIn(each))
-                                .event("Paid", "1")
-                                .event("Shipped", "2")
-                                .send())
-                .toList()
-                .forEach(this::awaitMarkOf);
-        Instant yesterday = Instant.now();
+        List<AppendResult> paid =
+                IntStream.range(0, PARTITIONS)
+                        .mapToObj(each ->
+                                client.append(streamIn(each))
+                                        .event("Paid", "1")
+                                        .event("Shipped", "2")
+                                        .send())
+                        .toList();
         StoredEvents expected = events(original);
+        // The mistake follows within milliseconds.
+        Instant yesterday =
+                Instant.EPOCH.plus(
+                        Ordinals.toMicros(paid.getLast().lastOrdinal()), ChronoUnit.MICROS);
         client.append("orders-1")
                 .event(EventData.json("Mistake", "{}").withCreated(Instant.EPOCH))
                 .send();
 
+        awaitMarkOf(paid.getLast());
         runbook("backup", original, yesterday);
         try (LocalCluster restored = cluster("yesterday", 1).start()) {
             assertThat(runbook("restore", restored, yesterday))
@@ -260,6 +266,13 @@ class BackupIT {
             Position end = Position.parse(backup.get("position").asText());
             assertThat(acknowledged)
                     .allMatch(each -> each.sequence() <= sequence(end, each.partition()));
+            try (Stream<RecordedEvent> all = client.read(Source.all()).ordered().stream()) {
+                assertThat(
+                                all.map(each -> each.sequence() > sequence(end, each.partition()))
+                                        .toList())
+                        .as("the backup has a beginning of the cluster order")
+                        .isSorted();
+            }
             assertReplicasHave(restored, end);
             AppendResult repeated = transfer(reader);
             assertThat(repeated.isDuplicate()).isTrue();

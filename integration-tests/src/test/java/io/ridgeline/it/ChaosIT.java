@@ -23,14 +23,14 @@ class ChaosIT {
     }
 
     /// No node has a replica of every partition, so subscriptions to all events read from several
-    /// nodes and change between them.
+    /// nodes and change between them. One clock is an hour behind.
     @Test
     void moreNodesThanReplicasKeepTheirPromisesDespiteFaults() throws Exception {
+        int nodes = TestEnvironment.setting("it.chaos.nodes", 5);
         run(
                 "spread",
-                TestEnvironment.setting("it.chaos.nodes", 5),
                 TestEnvironment.setting("it.chaos.spread.seconds", 12),
-                false);
+                (folder, seed) -> new ChaosRun(folder, nodes, seed, false).withSlowClock());
     }
 
     /// One node stores its data in PostgreSQL, and the other two in files.

@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ridgeline.api.v1.MemberStatus;
 import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.api.v1.UserInfo;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.Source;
+import io.ridgeline.client.Subscription;
 import io.ridgeline.client.Users;
 import io.ridgeline.it.events.StoredEvents;
 import io.ridgeline.it.load.ClusterLoad;
@@ -16,8 +21,13 @@ import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.TestEnvironment;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +41,9 @@ class UpgradeIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int WRITERS = 4;
 
+    /// The first version of the logs with the cluster order.
+    private static final int COMMIT_TIMES = 6;
+
     /// The number of appends that must succeed between two restarts.
     private static final int WRITES = 1_000;
 
@@ -38,11 +51,14 @@ class UpgradeIT {
     void nodesCanGoBackUntilTheUpgradeIsFinishedAndNoAppendFails() {
         Path previous = TestEnvironment.previousReleaseOrSkip();
         Path folder = TestEnvironment.folder(UpgradeIT.class, "cluster");
+        Queue<UUID> delivered = new ConcurrentLinkedQueue<>();
         try (LocalCluster cluster =
                         LocalCluster.of(folder, 3, launcher -> launcher.release(previous)).start();
                 RidgelineClient client = RidgelineClient.connect(cluster.addresses());
                 ClusterLoad load =
-                        ClusterLoad.start(cluster.addresses(), WRITERS, Duration.ofSeconds(30))) {
+                        ClusterLoad.start(cluster.addresses(), WRITERS, Duration.ofSeconds(30));
+                Subscription subscriber =
+                        client.subscribe(Source.all()).start(event -> delivered.add(event.id()))) {
             cluster.logOnFailure(() -> {
                 int before = newestVersion(cluster, 1);
                 load.awaitMore(WRITES);
@@ -69,6 +85,13 @@ class UpgradeIT {
                 cluster.numbers().forEach(number -> replace(cluster, number, null, load));
                 assertThat(logVersions(cluster)).containsOnly(before);
 
+                if (before < COMMIT_TIMES) {
+                    assertThatThrownBy(() -> inOrder(client))
+                            .isInstanceOfSatisfying(
+                                    RidgelineException.class,
+                                    e -> assertThat(e.code()).isEqualTo(ErrorCode.UPGRADE_REQUIRED))
+                            .hasMessageContaining("upgrade finish");
+                }
                 assertThat(client.operations().finishUpgrade()).isEmpty();
                 Awaitility.await("the newest log version on all nodes")
                         .atMost(PATIENCE)
@@ -76,6 +99,16 @@ class UpgradeIT {
                 load.awaitMore(WRITES);
                 load.finish();
                 assertThat(load.failures()).isEmpty();
+                List<RecordedEvent> all = inOrder(client);
+                assertThat(all.stream().map(RecordedEvent::ordinal).toList())
+                        .hasSize((int) load.acknowledged())
+                        .isSorted();
+                assertThat(all.getLast().commitTime()).isPresent();
+                Awaitility.await("the subscriber")
+                        .atMost(PATIENCE)
+                        .until(() -> subscriber.done().isDone() || delivered.size() >= all.size());
+                assertThat(delivered.stream().sorted().toList())
+                        .isEqualTo(all.stream().map(RecordedEvent::id).sorted().toList());
                 check(cluster, load);
             });
         }
@@ -121,6 +154,13 @@ class UpgradeIT {
                     client.append("after").event("WentBack", "{}").send();
                 });
             }
+        }
+    }
+
+    private static List<RecordedEvent> inOrder(RidgelineClient client) {
+        try (Stream<RecordedEvent> events =
+                client.read(Source.all()).ordered().linearizable().stream()) {
+            return events.toList();
         }
     }
 

@@ -36,6 +36,7 @@ public final class ChaosRun {
     private final Random random;
     private boolean changesLayout;
     private boolean runsTransfers;
+    private boolean hasSlowClock;
 
     /// @param folder a new, empty directory
     /// @param nodes the number of nodes, at least the number of replicas
@@ -53,6 +54,12 @@ public final class ChaosRun {
     /// Lets nodes join and leave the layout during the faults.
     public ChaosRun withLayoutChanges() {
         changesLayout = true;
+        return this;
+    }
+
+    /// Starts the last node with a clock that is an hour behind.
+    public ChaosRun withSlowClock() {
+        hasSlowClock = true;
         return this;
     }
 
@@ -107,6 +114,9 @@ public final class ChaosRun {
             if (database != null) {
                 database.configure(cluster.launcher(NodeDatabase.NODE));
             }
+            if (hasSlowClock && LocalCluster.canShiftClocks()) {
+                cluster.shiftClock(nodes, -3_600);
+            }
             cluster.start();
             Nemesis nemesis = new Nemesis(cluster, network, disks, database, random);
             if (runsTransfers) {
@@ -124,6 +134,7 @@ public final class ChaosRun {
                                     List.of(cluster.addresses().split(",")),
                                     PARTITIONS,
                                     random);
+                    CausalChain chain = new CausalChain(List.of(cluster.addresses().split(",")));
                     LayoutChurn churn =
                             changesLayout
                                     ? new LayoutChurn(
@@ -141,9 +152,11 @@ public final class ChaosRun {
                         .atMost(60, SECONDS)
                         .until(() -> history.count(Attempt.Acknowledged.class) >= ACKNOWLEDGED_MIN);
                 workload.finish();
+                chain.finish();
                 history.requireNoViolation();
                 awaitRecovery(cluster, workload, history);
                 workload.recordSubscriptions();
+                chain.check();
             }
             List<StoredEvents> ends = new ArrayList<>();
             for (int number : cluster.numbers()) {
