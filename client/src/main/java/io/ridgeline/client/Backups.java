@@ -55,13 +55,23 @@ public final class Backups {
     /// @param partition the number of the partition
     /// @param cut the highest `clock` of the points of all partitions; 0 for the present end
     public BackupPoint point(int partition, long cut) {
+        return point(GetBackupPointRequest.newBuilder().setPartition(partition).setCut(cut));
+    }
+
+    /// {@return the end of a partition, once the transactions over several keys that are open in it
+    /// have ended}
+    ///
+    /// @param partition the number of the partition
+    public BackupPoint pointAfterTransactions(int partition) {
+        return point(
+                GetBackupPointRequest.newBuilder()
+                        .setPartition(partition)
+                        .setAwaitTransactions(true));
+    }
+
+    private BackupPoint point(GetBackupPointRequest.Builder request) {
         return RidgelineClient.await(
-                calls.askAny(
-                        AdminGrpc.getGetBackupPointMethod(),
-                        GetBackupPointRequest.newBuilder()
-                                .setPartition(partition)
-                                .setCut(cut)
-                                .build()));
+                calls.askAny(AdminGrpc.getGetBackupPointMethod(), request.build()));
     }
 
     /// {@return a page with at least one transaction} Fails with [ErrorCode#HISTORY_MISMATCH] if

@@ -2,7 +2,9 @@ package io.ridgeline.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.client.Append;
@@ -26,8 +28,11 @@ import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.TestEnvironment;
+import io.ridgeline.spi.event.Ordinals;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -257,6 +262,33 @@ class TransactionIT {
             keys.clear();
             catchUp(again, checkpoint, keys);
             assertThat(keys).containsExactly(x, y);
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    void aRestoreToTheTimeOfADecisionHasTheWholeTransaction() {
+        Append[] parts = {write(x), write(y)};
+        List<AppendResult> written = client.appendAcross(parts).send().parts();
+        long decided = written.get(1).lastOrdinal();
+        assertThat(written.get(0).lastOrdinal()).isGreaterThan(decided);
+        write(x).send();
+        new Cli(folder, cluster.node(1).port()).json("backup", "create", "cut");
+        String time = Instant.EPOCH.plus(Ordinals.toMicros(decided), ChronoUnit.MICROS).toString();
+
+        try (LocalCluster restored = cluster("completed", 1);
+                RidgelineClient again = connect(restored)) {
+            Cli cli = new Cli(folder, restored.node(1).port());
+            JsonNode result = cli.json("restore", "cut", "--to-time", time);
+
+            assertThat(result.get("incompleteTransactions")).isEmpty();
+            assertThat(Position.parse(result.get("position").asText()).partitions())
+                    .containsEntry(0, new Position.Place(0, written.get(0).firstSequence() - 1));
+            assertThat(again.appendAcross(parts).send().parts())
+                    .extracting(AppendResult::isDuplicate, AppendResult::lastOrdinal)
+                    .containsExactly(
+                            tuple(true, written.get(0).lastOrdinal()), tuple(true, decided));
+            assertThat(again.append(x).event("Later", "{}").send().lastVersion()).isEqualTo(1);
         }
     }
 

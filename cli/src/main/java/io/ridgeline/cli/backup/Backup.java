@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// A complete backup. It builds on all earlier ones in its folder.
@@ -102,8 +103,16 @@ public record Backup(int number, BackupManifest manifest, ByteString checksum) {
     }
 
     static Stream<BackupFile> files(BackupManifest manifest) {
-        return Stream.concat(
-                eventFiles(manifest).map(EventFile::getFile), manifest.getMarksList().stream());
+        return Stream.of(
+                        eventFiles(manifest).map(EventFile::getFile),
+                        lateParts(manifest),
+                        manifest.getMarksList().stream())
+                .flatMap(Function.identity());
+    }
+
+    static Stream<BackupFile> lateParts(BackupManifest manifest) {
+        return manifest.getPartitionsList().stream()
+                .flatMap(each -> each.getLatePartsList().stream());
     }
 
     /// {@return the last sequence up to which a point has the events of a history; -1 for none}

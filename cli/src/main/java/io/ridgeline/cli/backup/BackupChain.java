@@ -147,6 +147,8 @@ public final class BackupChain {
                 check(() -> folder.transactions(file), problems);
                 progress.accept(file.getLastSequence() - file.getFirstSequence() + 1);
             }
+            Backup.lateParts(backup.manifest())
+                    .forEach(file -> check(() -> folder.lateParts(file), problems));
             backup.manifest()
                     .getMarksList()
                     .forEach(file -> check(() -> folder.marks(file), problems));

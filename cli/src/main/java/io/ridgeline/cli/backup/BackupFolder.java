@@ -222,6 +222,10 @@ public final class BackupFolder {
         return read(file, TimeMarkPage.parser()).getMarksList();
     }
 
+    List<StoredTransaction> lateParts(BackupFile file) {
+        return read(file, TransactionPage.parser()).getTransactionsList();
+    }
+
     /// {@return the transactions in a file, which cover its range without gaps}
     List<StoredTransaction> transactions(EventFile file) {
         List<StoredTransaction> all =

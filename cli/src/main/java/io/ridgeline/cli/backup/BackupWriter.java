@@ -37,6 +37,10 @@ public final class BackupWriter {
     private final int number;
     private final SortedMap<Integer, BackupPoint> points;
     private final BackupFolder.Format format;
+
+    /// The sequence in each partition up to which the parts of transactions can follow the cut.
+    private final SortedMap<Integer, Long> lateEnds;
+
     private final LongConsumer progress;
 
     /// A new backup.
@@ -58,6 +62,9 @@ public final class BackupWriter {
                 points.values().stream().anyMatch(point -> point.getClock() != 0)
                         ? BackupFolder.Format.WITH_COMMIT_TIMES
                         : BackupFolder.Format.FIRST;
+        lateEnds =
+                PartitionTasks.map(
+                        points.keySet(), each -> lateEnd(requireNonNull(points.get(each))));
     }
 
     /// Creates a backup, and returns once it is durable.
@@ -69,6 +76,12 @@ public final class BackupWriter {
         try (lock) {
             return new BackupWriter(client, folder, progress).write();
         }
+    }
+
+    private long lateEnd(BackupPoint point) {
+        return point.getClock() == 0 || point.hasEndSequence()
+                ? -1
+                : cluster.pointAfterTransactions(point.getPartition()).getLastSequence();
     }
 
     private Result write() throws IOException {
@@ -128,7 +141,29 @@ public final class BackupWriter {
                 .setPoint(point)
                 .setKeptFiles(kept)
                 .addAllFiles(files.subList(kept, files.size()))
+                .addAllLateParts(copyLateParts(point))
                 .build();
+    }
+
+    private List<BackupFile> copyLateParts(BackupPoint point) {
+        long last = requireNonNull(lateEnds.get(point.getPartition()));
+        LateParts picker = new LateParts();
+        List<BackupFile> files = new ArrayList<>();
+        for (long next = point.getLastSequence() + 1; next <= last; ) {
+            List<StoredTransaction> page = cluster.read(point, next, last);
+            List<StoredTransaction> parts =
+                    page.stream().filter(each -> picker.accept(each).isPresent()).toList();
+            if (!parts.isEmpty()) {
+                files.add(
+                        folder.write(
+                                BackupFolder.path(
+                                        number, "p" + point.getPartition() + "-" + next + ".parts"),
+                                TransactionPage.newBuilder().addAllTransactions(parts).build(),
+                                format));
+            }
+            next = page.getLast().getLastSequence() + 1;
+        }
+        return files;
     }
 
     /// {@return the files of the previous backup, up to the fork if the partition was recovered

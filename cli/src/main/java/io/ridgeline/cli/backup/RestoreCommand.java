@@ -10,7 +10,9 @@ import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.TransactionTag;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -72,11 +74,17 @@ public final class RestoreCommand extends BackupSubcommand {
         IncompleteTransactions cut;
         CommandTally tally;
         try (RidgelineClient client = server.connectPatiently(terminal())) {
-            Restorer restorer = new Restorer(client, folder, plan);
-            restorer.check();
+            // An unfit cluster is refused before all files are read.
+            new Restorer(client, folder, plan).checkPartitions();
             progress.next("events checked");
             RestoreGaps gaps = RestoreGaps.find(folder, plan, progress::add);
-            cut = new IncompleteTransactions(gaps.cutTransactions());
+            Map<TransactionTag, List<String>> open = gaps.cutTransactions();
+            // A position asks for exactly its events.
+            plan = position == null ? plan.completing(open) : plan;
+            open.keySet().removeAll(plan.completions().completed());
+            cut = new IncompleteTransactions(open);
+            Restorer restorer = new Restorer(client, folder, plan);
+            restorer.check();
             tally = tally(chain, plan, gaps, cut);
             if (!dryRun) {
                 progress.printing(() -> consent.require(tally, terminal()));
@@ -139,9 +147,14 @@ public final class RestoreCommand extends BackupSubcommand {
                             .formatted(
                                     dryRun ? "would restore" : "restored",
                                     tally.done(),
-                                    plan.backup().events(),
+                                    Math.max(plan.backup().events(), plan.events()),
                                     plan.backup().number()));
             printLine("checkpoints remain valid up to " + plan.position());
+            if (plan.completions().events() > 0) {
+                printLine(
+                        "%,d of them follow that position, and complete transactions over several keys"
+                                .formatted(plan.completions().events()));
+            }
             cut.print(terminal());
         }
     }

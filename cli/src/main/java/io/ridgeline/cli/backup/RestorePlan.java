@@ -11,6 +11,7 @@ import io.ridgeline.api.v1.TimeMark;
 import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.client.Lineage;
 import io.ridgeline.client.Position;
+import io.ridgeline.client.TransactionTag;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// The events to restore: those of one backup, up to a sequence in each partition. It has the
 /// children of a split or merge only if it has their parents up to their ends. The factories throw
@@ -31,16 +33,54 @@ public final class RestorePlan {
     private final BackupChain chain;
     private final Backup backup;
     private final SortedMap<Integer, Long> lastSequences;
+    private final Completions completions;
     private final String id;
 
     private RestorePlan(BackupChain chain, Backup backup, SortedMap<Integer, Long> wanted) {
+        this(chain, backup, wanted, Completions.NONE);
+    }
+
+    private RestorePlan(
+            BackupChain chain,
+            Backup backup,
+            SortedMap<Integer, Long> wanted,
+            Completions completions) {
+        this.completions = completions;
         this.chain = chain;
         this.backup = backup;
         this.lastSequences = consistent(backup, wanted);
         // A position identifies all events before it, so the same command resumes the restore.
-        id =
-                UUID.nameUUIDFromBytes(position().toString().getBytes(StandardCharsets.UTF_8))
-                        .toString();
+        String name = position() + (completions.events() == 0 ? "" : "+" + completions.events());
+        id = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
+    }
+
+    /// {@return the same plan, with the late parts of the transactions that it cuts}
+    RestorePlan completing(Map<TransactionTag, List<String>> cut) {
+        return new RestorePlan(chain, backup, lastSequences, Completions.find(this, cut));
+    }
+
+    Completions completions() {
+        return completions;
+    }
+
+    /// {@return the pages of saved transactions that follow the end of the plan in a partition}
+    List<Supplier<List<StoredTransaction>>> pagesAfterEnd(int partition) {
+        BackupFolder folder = chain.folder();
+        long last = lastSequence(partition);
+        List<Supplier<List<StoredTransaction>>> pages = new ArrayList<>();
+        for (EventFile file : chain.files(backup, partition)) {
+            if (file.getLastSequence() > last) {
+                pages.add(() ->
+                        folder.transactions(file).stream()
+                                .filter(each -> each.getFirstSequence() > last)
+                                .toList());
+            }
+        }
+        backup.increment(partition)
+                .orElseThrow()
+                .getLatePartsList()
+                .forEach(file -> pages.add(() -> folder.lateParts(file)));
+        return pages;
     }
 
     /// Completes the ancestors of events, and omits the children of incomplete parents.
@@ -245,7 +285,8 @@ public final class RestorePlan {
 
     /// {@return the number of events}
     public long events() {
-        return lastSequences.values().stream().mapToLong(last -> last + 1).sum();
+        return lastSequences.values().stream().mapToLong(last -> last + 1).sum()
+                + completions.events();
     }
 
     /// {@return the partitions to restore, with the splits and merges to repeat}
@@ -292,12 +333,22 @@ public final class RestorePlan {
             point.getSkippedList().stream()
                     .filter(skip -> skip.getSequence() <= shared)
                     .forEach(skip -> skipped.put(skip.getSequence(), skip));
+            for (SkipRecord skip : point.getSkippedList()) {
+                if (skip.getSequence()
+                        <= Backup.lastSharedSequence(point, own.getCluster(), own.getHistory())) {
+                    completions
+                            .sequenceOf(partition, skip.getSequence(), lastSequence(partition))
+                            .ifPresent(moved ->
+                                    skipped.put(
+                                            moved, skip.toBuilder().setSequence(moved).build()));
+                }
+            }
         }
         BeginRestoreRequest.Builder request =
                 BeginRestoreRequest.newBuilder()
                         .setPartition(partition)
                         .setRestoreId(id)
-                        .setLastSequence(lastSequence(partition))
+                        .setLastSequence(lastSequence(partition) + completions.events(partition))
                         .addAllSkipped(skipped.values());
         histories.forEach((history, shared) ->
                 request.addAncestors(
@@ -305,6 +356,14 @@ public final class RestorePlan {
                                 .setCluster(own.getCluster())
                                 .setHistory(history)
                                 .setLastSequence(shared)));
-        return request.addAllAncestors(own.getAncestorsList()).build();
+        own.getAncestorsList()
+                .forEach(each ->
+                        request.addAncestors(
+                                each.toBuilder()
+                                        .setLastSequence(
+                                                Math.min(
+                                                        each.getLastSequence(),
+                                                        lastSequence(partition)))));
+        return request.build();
     }
 }

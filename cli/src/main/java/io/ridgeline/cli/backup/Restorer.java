@@ -1,5 +1,6 @@
 package io.ridgeline.cli.backup;
 
+import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.FinishRestoreRequest;
 import io.ridgeline.api.v1.RestoreTransactionsRequest;
@@ -41,8 +42,8 @@ public final class Restorer {
         this.replay = new LineageReplay(client.operations(), lineage);
     }
 
-    /// Checks the cluster. Changes nothing.
-    public void check() {
+    /// {@return the partitions of the cluster, if they fit the backup} Changes nothing.
+    Lineage checkPartitions() {
         Lineage found = client.lineage();
         int founding = lineage.founding().size();
         if (found.founding().size() != founding) {
@@ -52,8 +53,13 @@ public final class Restorer {
                             .formatted(founding, found.founding().size(), founding));
         }
         replay.check();
+        return found;
+    }
+
+    /// Checks the partitions, and that each accepts the restore. Changes nothing.
+    public void check() {
         PartitionTasks.run(
-                found.partitions(),
+                checkPartitions().partitions(),
                 each ->
                         cluster.beginRestore(
                                 plan.request(each).toBuilder().setDryRun(true).build()));
@@ -76,6 +82,7 @@ public final class Restorer {
             each.parents().forEach(parent -> copy(parent, plan.lastSequence(parent), progress));
         }
         copyEvents(progress);
+        PartitionTasks.run(lineage.live(), each -> appendLateParts(each, progress));
         // A trim in a live partition also writes to its ancestors.
         PartitionTasks.run(lineage.ancestorsOf(lineage.live()), this::finish);
         PartitionTasks.run(lineage.live(), this::finish);
@@ -95,6 +102,20 @@ public final class Restorer {
         PartitionTasks.run(
                 next.keySet().stream().filter(this::lacksEvents).sorted().toList(),
                 each -> copy(each, plan.lastSequenceBeforeEnd(each), progress));
+    }
+
+    /// The cluster ignores those that an interrupted restore has appended.
+    private void appendLateParts(int partition, LongConsumer progress) {
+        for (ByteString payload :
+                plan.completions().payloads(partition, plan.lastSequence(partition))) {
+            cluster.restore(
+                    RestoreTransactionsRequest.newBuilder()
+                            .setPartition(partition)
+                            .setRestoreId(plan.request(partition).getRestoreId())
+                            .addPayloads(payload)
+                            .build());
+        }
+        progress.accept(plan.completions().events(partition));
     }
 
     private void finish(int partition) {

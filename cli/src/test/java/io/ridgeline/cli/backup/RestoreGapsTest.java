@@ -1,6 +1,7 @@
 package io.ridgeline.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.BackupManifest;
@@ -20,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -104,6 +106,34 @@ class RestoreGapsTest {
         assertThat(LongStream.rangeClosed(0, 5).map(sequence -> upTo(sequence).purgedEvents()))
                 .containsExactly(1L, 2L, 2L, 0L, 0L, 0L);
         assertThat(upTo(2).examplePurged()).isEqualTo("version 0 of stream 'a'");
+    }
+
+    @Test
+    void aLatePartCompletesItsTransactionUnlessItsKeyHasOtherEventsBeforeIt() {
+        RestorePlan plan = RestorePlan.toPosition(new BackupChain(folder), Position.parse("0:0:4"));
+        TransactionTag whole = TransactionTag.parse("whole/2/2");
+
+        RestorePlan completed = plan.completing(upTo(4).cutTransactions());
+
+        assertThat(completed.completions().completed()).containsExactly(whole);
+        assertThat(completed.events()).isEqualTo(6);
+        assertThat(completed.position()).isEqualTo(plan.position());
+        assertThat(completed.request(0).getLastSequence()).isEqualTo(5);
+        assertThat(completed.request(0).getAncestors(0).getLastSequence()).isEqualTo(4);
+        assertThat(completed.request(0).getRestoreId())
+                .isNotEqualTo(plan.request(0).getRestoreId());
+        assertThat(completed.completions().payloads(0, 1))
+                .map(payload -> Transaction.parse(payload.asReadOnlyByteBuffer()))
+                .extracting(Transaction::partitionKey, Transaction::firstSequence)
+                .containsExactly(tuple("d", 2L));
+
+        LateParts picker = new LateParts();
+        assertThat(
+                        List.of(
+                                picker.accept(page.getTransactions(0)),
+                                picker.accept(page.getTransactions(1)),
+                                picker.accept(page.getTransactions(5))))
+                .containsExactly(Optional.empty(), Optional.empty(), Optional.of(whole));
     }
 
     @Test

@@ -242,6 +242,8 @@ public final class Forwarding {
         if (answer.result() instanceof AppendResult.Appended appended) {
             // The next append of any caller of this node follows this one (O2).
             nodeClock.raise(appended.lastTime());
+        } else if (answer.result() instanceof AppendResult.Prepared prepared) {
+            nodeClock.raise(prepared.time());
         }
         request.answer(answer.result());
     }

@@ -136,7 +136,10 @@ final class AppendResultCodec {
                         out.string(locked.key());
                         yield 18;
                     }
-                    case Prepared _ -> 19;
+                    case Prepared prepared -> {
+                        PartitionMessageCodec.lastTime(prepared.time(), out);
+                        yield 19;
+                    }
                     case Released _ -> 20;
                     case Aborted aborted -> {
                         out.varint(aborted.history());
@@ -205,7 +208,7 @@ final class AppendResultCodec {
             case 16 -> new PositionInvalid(partition);
             case 17 -> new UpgradeRequired(partition, in.small());
             case 18 -> new Locked(partition, in.string());
-            case 19 -> new Prepared(partition);
+            case 19 -> new Prepared(partition, PartitionMessageCodec.lastTime(in));
             case 20 -> new Released(partition);
             case 21 -> new Aborted(partition, in.small(), in.size());
             default -> throw new MalformedDataException("result of kind " + kind);

@@ -149,7 +149,9 @@ public sealed interface AppendResult {
     }
 
     /// The key is locked, and a write quorum has the part on disk.
-    record Prepared(PartitionId partition) implements StepResult {}
+    ///
+    /// @param time the participant's clock, which the commit time of the decision must exceed (O2)
+    record Prepared(PartitionId partition, long time) implements StepResult {}
 
     /// The attempt does not lock the key any more, as far as this coordinator knows.
     record Released(PartitionId partition) implements StepResult {}

@@ -74,8 +74,11 @@ public final class Participant {
             }
             locks.lock(prepare, log.lastIndex());
         }
-        sequencer.answerWhenConfirmed(
-                request, new AppendResult.Prepared(context.partition()), log.lastIndex());
+        sequencer.answerWhenConfirmed(request, prepared(), log.lastIndex());
+    }
+
+    private AppendResult prepared() {
+        return new AppendResult.Prepared(context.partition(), context.clock().latest());
     }
 
     /// A prepare also needs the space for its outcome (T9).

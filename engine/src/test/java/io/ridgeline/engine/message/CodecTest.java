@@ -256,7 +256,7 @@ class CodecTest {
                         new AppendResult.PositionInvalid(P),
                         new AppendResult.UpgradeRequired(P, 3),
                         new AppendResult.Locked(P, "x"),
-                        new AppendResult.Prepared(P),
+                        new AppendResult.Prepared(P, 0),
                         new AppendResult.Released(P),
                         new AppendResult.Aborted(P, 1, 7))
                 .forEach(result ->

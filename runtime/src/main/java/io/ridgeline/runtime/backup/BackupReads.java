@@ -63,7 +63,7 @@ final class BackupReads {
 
         readIndexes.request(
                 partition,
-                new Level.Linearizable(),
+                new Level.Linearizable(request.getAwaitTransactions() ? "" : null),
                 System.nanoTime() + timeout.toNanos(),
                 index -> ReadIndexes.afterPublishing(partition, () -> published.complete(index)));
         return published.thenApplyAsync(
