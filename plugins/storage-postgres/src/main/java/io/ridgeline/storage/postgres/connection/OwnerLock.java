@@ -142,8 +142,9 @@ public final class OwnerLock implements AutoCloseable {
     ///
     /// @return its run, which is higher than that of all processes before it
     public static long newRun(Connection connection, NodeId node) throws SQLException {
-        // For a trigger of the QuerySchema.
+        // For the triggers of the QuerySchema.
         execute(connection, "SET LOCAL ridgeline.reads_trims = 'on'");
+        execute(connection, "SET LOCAL ridgeline.reads_commit_times = 'on'");
         try (PreparedStatement statement =
                 connection.prepareStatement(
                         """

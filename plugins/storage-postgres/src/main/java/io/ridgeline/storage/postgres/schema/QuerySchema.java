@@ -27,7 +27,8 @@ public final class QuerySchema {
             List.of(
                     "db/ridgeline-query/V1__index_types_and_tags.sql",
                     "db/ridgeline-query/V2__read_all_json.sql",
-                    "db/ridgeline-query/V3__index_filters_and_names.sql");
+                    "db/ridgeline-query/V3__index_filters_and_names.sql",
+                    "db/ridgeline-query/V4__show_commit_times.sql");
 
     private QuerySchema() {}
 
@@ -47,7 +48,7 @@ public final class QuerySchema {
                         connection, 0, "SELECT max(version::int) FROM query_version WHERE success");
     }
 
-    /// Runs the scripts that the database lacks. The first and the third read all events.
+    /// Runs the scripts that the database lacks. All but the second read all events.
     ///
     /// @throws StorageException of kind `FAILED` if that is not possible
     public static void migrate(Database database, ConnectionPool pool, String schema) {

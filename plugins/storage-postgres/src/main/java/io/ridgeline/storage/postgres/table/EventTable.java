@@ -1,6 +1,7 @@
 package io.ridgeline.storage.postgres.table;
 
 import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
@@ -15,21 +16,27 @@ import org.jspecify.annotations.Nullable;
 
 /// The SQL that writes the table `event`.
 public final class EventTable {
+    /// Has gaps for the column `ordinal` and for the type of its array.
     private static final String INSERT =
             """
             INSERT INTO event (partition, sequence, index, id, partition_key, stream, version,
               type, created_at, content_type, schema_id, tags, metadata_at, metadata_length, data_at,
-              data_length)
+              data_length%1$s)
             SELECT partition, sequence, index, id, partition_key, stream, version, type,
               to_timestamp(0) + created_micros * interval '1 microsecond', content_type, schema_id,
-              tags::jsonb, metadata_at, metadata_length, data_at, data_length
+              tags::jsonb, metadata_at, metadata_length, data_at, data_length%1$s
             FROM unnest(?::int[], ?::bigint[], ?::bigint[], ?::uuid[], ?::text[], ?::text[],
               ?::bigint[], ?::text[], ?::bigint[], ?::text[], ?::int[], ?::text[],
-              ?::int[], ?::int[], ?::int[], ?::int[])
+              ?::int[], ?::int[], ?::int[], ?::int[]%2$s)
               AS new (partition, sequence, index, id, partition_key, stream, version, type,
                 created_micros, content_type, schema_id, tags, metadata_at, metadata_length, data_at,
-                data_length)
+                data_length%1$s)
             """;
+
+    private static final String INSERT_TIMED = INSERT.formatted(", ordinal", ", ?::bigint[]");
+
+    /// Also suits the dry run of a repair, which does not add the column to older tables.
+    private static final String INSERT_UNTIMED = INSERT.formatted("", "");
 
     /// The type of an inserted column. The driver sends an array in binary form only if it has the
     /// matching Java type.
@@ -43,7 +50,7 @@ public final class EventTable {
     private static final List<Column> COLUMNS =
             List.of(
                     INT, LONG, LONG, UUIDS, TEXT, TEXT, LONG, TEXT, LONG, TEXT, INT, TEXT, INT, INT,
-                    INT, INT);
+                    INT, INT, LONG);
 
     /// The first year that a timestamp of PostgreSQL shares with the calendar of users.
     private static final long CREATED_MICROS_MIN = -62_135_596_800_000_000L;
@@ -67,15 +74,17 @@ public final class EventTable {
     /// Inserts the events of entries.
     public static void insert(SqlBatch batch, List<Entry> entries) throws SQLException {
         List<@Nullable Object[]> rows = new ArrayList<>();
+        boolean isTimed = false;
         for (Entry entry : entries) {
             if (entry.hasEvents()) {
                 addRows(entry, batch.storedText(), rows);
+                isTimed |= entry.transaction().commitTime() != 0;
             }
         }
         if (rows.isEmpty()) {
             return;
         }
-        Object[] arrays = new Object[COLUMNS.size()];
+        Object[] arrays = new Object[COLUMNS.size() - (isTimed ? 0 : 1)];
         for (int column = 0; column < arrays.length; column++) {
             @Nullable Object[] values = COLUMNS.get(column).newArray().apply(rows.size());
             for (int i = 0; i < values.length; i++) {
@@ -83,12 +92,13 @@ public final class EventTable {
             }
             arrays[column] = batch.array(COLUMNS.get(column).type(), values);
         }
-        batch.add(INSERT, arrays);
+        batch.add(isTimed ? INSERT_TIMED : INSERT_UNTIMED, arrays);
     }
 
     private static void addRows(Entry entry, StoredText stored, List<@Nullable Object[]> rows) {
         Transaction transaction = entry.transaction();
         String partitionKey = stored.name(transaction.partitionKey());
+        long commitTime = transaction.commitTime();
         Events events = transaction.events();
         while (events.next()) {
             rows.add(
@@ -108,7 +118,8 @@ public final class EventTable {
                         Entry.HEADER_BYTES + events.metadataPosition() + 1,
                         events.metadataLength(),
                         Entry.HEADER_BYTES + events.dataPosition() + 1,
-                        events.dataLength()
+                        events.dataLength(),
+                        commitTime == 0 ? null : Ordinals.ofEvent(commitTime, events.place())
                     });
         }
     }

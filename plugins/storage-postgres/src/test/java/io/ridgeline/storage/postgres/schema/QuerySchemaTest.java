@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.NewEvent;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.storage.LogBucket;
+import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.Selection;
@@ -21,6 +25,7 @@ import io.ridgeline.storage.postgres.PostgresStorageProvider;
 import io.ridgeline.storage.postgres.TestDatabase;
 import io.ridgeline.storage.postgres.TestStorage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -112,6 +118,8 @@ class QuerySchemaTest {
         TestDatabase.execute(
                 settings,
                 """
+                DROP FUNCTION refuse_untimed_release CASCADE;
+                ALTER TABLE event DROP COLUMN ordinal CASCADE;
                 DROP FUNCTION add_terms, delete_terms, filter_terms, is_substitute CASCADE;
                 DROP TABLE event_term, stream_name;
                 DROP FUNCTION add_tags, delete_tags, tag_terms, refuse_old_release CASCADE;
@@ -132,6 +140,8 @@ class QuerySchemaTest {
         TestDatabase.execute(
                 settings,
                 """
+                DROP FUNCTION refuse_untimed_release CASCADE;
+                ALTER TABLE event DROP COLUMN ordinal CASCADE;
                 DROP FUNCTION add_terms, delete_terms, filter_terms, is_substitute CASCADE;
                 DROP TABLE event_term, stream_name, query_version;
                 ALTER FUNCTION json_or_null PARALLEL SAFE
@@ -149,6 +159,7 @@ class QuerySchemaTest {
         assertThat(matches(SEARCH)).containsExactly(0L);
         assertThat(selected()).containsExactly(0L);
         assertThat(streams()).containsExactly(new StreamKey("k", "s"));
+        assertThat(number("SELECT ordinal FROM events")).isEqualTo(Ordinals.untimed(P, 0));
 
         TestDatabase.execute(settings, "DELETE FROM event_term; DELETE FROM stream_name");
         assertThat(problems())
@@ -182,7 +193,9 @@ class QuerySchemaTest {
                                 "db/ridgeline-query/V2__read_all_json.sql",
                                 "4c09d2db",
                                 "db/ridgeline-query/V3__index_filters_and_names.sql",
-                                "2cfeb1a3"));
+                                "2cfeb1a3",
+                                "db/ridgeline-query/V4__show_commit_times.sql",
+                                "78a82c04"));
         assertThat(checksums.keySet())
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.concat(Schema.SCRIPTS.stream(), QuerySchema.SCRIPTS.stream())
@@ -198,6 +211,60 @@ class QuerySchemaTest {
         bucket.sync();
         assertThatThrownBy(() -> TestDatabase.execute(settings, takeOver))
                 .hasMessageContaining("upgrade this node");
+    }
+
+    @Test
+    void thePreviousReleaseIsRefusedFromLogVersion6On() throws SQLException {
+        String takeOver = "SET ridgeline.reads_trims = 'on'; UPDATE owner SET opened_at = now()";
+        appendConfiguration(5);
+        TestDatabase.execute(settings, takeOver);
+        appendConfiguration(6);
+        assertThatThrownBy(() -> TestDatabase.execute(settings, takeOver))
+                .hasMessageContaining("commit times, which this release cannot read");
+        reopen();
+    }
+
+    private void appendConfiguration(int logVersion) {
+        log.append(
+                Entry.of(
+                        P,
+                        new LogPosition(log.state().last().index() + 1, 1),
+                        EntryKind.CONFIGURATION,
+                        ByteBuffer.wrap(new byte[] {(byte) logVersion})));
+        bucket.sync();
+    }
+
+    @Test
+    void theViewHasOrdinalsAndCommitTimesThatSurviveAPurge() throws Exception {
+        append(1, 1_000);
+        long time = Ordinals.next(Ordinals.atMicros(1_798_106_400_000_032L), 5, 2);
+        List<NewEvent> events =
+                List.of(
+                        TestEntries.event(TestEntries.id(1), "s", "T", TAGS, 1_000),
+                        TestEntries.event(TestEntries.id(2), "s", "T", List.of(), 0));
+        Entry untimed = TestEntries.next(log, P, 1, "k", events);
+        log.append(Entry.of(P, untimed.position(), untimed.transaction().committedAt(time)));
+        confirm();
+        String places =
+                "SELECT string_agg(concat_ws('@', ordinal, extract(epoch FROM committed_at)), ' ' ORDER BY ordinal) FROM events";
+        String last = (time + 1) + "@1798106400.000032";
+        assertThat(TestDatabase.query(settings, places))
+                .isEqualTo("%d %d@1798106400.000032 %s", Ordinals.untimed(P, 0), time, last);
+
+        log.append(TestEntries.trim(log, P, 1, new StreamKey("k", "s"), 2));
+        confirm();
+        bucket.maintain();
+        Awaitility.await().until(() -> number("SELECT max(length(encoded)) FROM entry") < 1_000);
+        assertThat(TestDatabase.query(settings, places)).isEqualTo(last);
+        reopen();
+        assertThat(
+                        log.reader()
+                                .transactions(2, Direction.FORWARD, 2, 1)
+                                .getFirst()
+                                .transaction()
+                                .commitTime())
+                .isEqualTo(time);
+        assertThat(problems()).isEmpty();
     }
 
     @Test
