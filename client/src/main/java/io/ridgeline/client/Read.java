@@ -136,7 +136,7 @@ public final class Read {
         }
         orderStart = start;
         after = null;
-        return ordered();
+        return this;
     }
 
     /// Returns only streams with this prefix. Several prefixes are alternatives.
@@ -192,7 +192,8 @@ public final class Read {
     }
 
     /// Returns the newest events first, from the end or from the start that was set. For
-    /// [Source#all], it implies [#ordered].
+    /// [Source#all], it implies [#ordered], unless the read is [#local]: that one merges the events
+    /// that are confirmed at the moment, works without a quorum, and has no checkpoints.
     ///
     /// @throws IllegalStateException for [Source#key]
     public Read backward() {
@@ -200,7 +201,7 @@ public final class Read {
             throw new IllegalStateException("a key can only be read forward");
         }
         backward = true;
-        return ordered();
+        return this;
     }
 
     /// Includes all events that anyone has successfully appended before the read began.
@@ -240,7 +241,7 @@ public final class Read {
             throw RidgelineException.of(e.failure());
         }
         Cursor cursor =
-                ordered
+                ordered || orderStart != null || (backward && source instanceof Source.Everything)
                         ? orderedCursor(begin)
                         : new Cursor(feeds.session(), source, from, begin, backward, !isFiltered());
         // The feed requests the events that the iterator still needs, and the iterator reads the
@@ -270,7 +271,11 @@ public final class Read {
         OrderStart start =
                 orderStart == null ? OrderStart.getDefaultInstance() : orderStart.apply(backward);
         boolean hasPosition = !backward && start.equals(OrderStart.getDefaultInstance());
-        return Cursor.ordered(feeds.session(), hasPosition ? begin : null, start, backward);
+        boolean isGuaranteed = ordered || !backward || consistency != Consistency.LOCAL;
+        return Cursor.ordered(
+                feeds.session(),
+                hasPosition ? begin : null,
+                new OrderedPlace(start, backward, isGuaranteed));
     }
 
     /// {@return the events as a sequential stream} Close it, unless you read it to its end.
@@ -362,13 +367,18 @@ public final class Read {
                         .addAllPartitions(partitions);
         OrderedPlace order = cursor.order();
         if (order != null) {
-            request.setOrdered(true).setDirection(direction).setStart(order.start());
+            request.setOrdered(order.isGuaranteed())
+                    .setDirection(direction)
+                    .setStart(order.start());
         }
-        if (order == null || !order.hasCheckpoint()) {
+        if (order == null || !(order.hasCheckpoint() || backward)) {
             request.setAfter(PositionCodec.encode(cursor.position()));
         }
         if (remaining >= 0) {
-            request.setLimit(remaining);
+            // Without checkpoints, it takes two events to recognize a node that ignores the
+            // direction.
+            request.setLimit(
+                    order == null || order.isGuaranteed() ? remaining : Math.max(remaining, 2));
         }
         return request.build();
     }

@@ -230,7 +230,9 @@ public final class SubscriptionBuilder {
         Cursor cursor =
                 ordered
                         ? Cursor.ordered(
-                                feeds.session(), hasOrderStart() ? null : begin, orderStart, false)
+                                feeds.session(),
+                                hasOrderStart() ? null : begin,
+                                new OrderedPlace(orderStart, false, true))
                         : new Cursor(feeds.session(), source, next, begin, false, complete);
         AtomicReference<Position> handled = new AtomicReference<>(cursor.position());
         Feed.Request requests =

@@ -187,6 +187,8 @@ class ClusterOrderTest {
             FakeServer.cluster(servers, List.of(Set.of(0, 1, 2, 3), Set.of(0, 1, 2, 3)));
             assertFails(ErrorCode.UPGRADE_REQUIRED, () -> read(Read::backward));
             assertFails(
+                    ErrorCode.UPGRADE_REQUIRED, () -> read(it -> it.backward().local().limit(1)));
+            assertFails(
                     ErrorCode.UPGRADE_REQUIRED,
                     () -> read(it -> it.ordered().after(client.end(Source.all()))));
             assertThat(client.subscribe(Source.all()).ordered().start(seen).done())
@@ -268,6 +270,15 @@ class ClusterOrderTest {
                     client.read(Source.all()).afterOrdinal(ordinal(4)).iterator()) {
                 assertThatIllegalStateException().isThrownBy(tail::position);
             }
+        }
+
+        @Test
+        void goesBackwardWithoutAQuorumIfItIsLocal() {
+            servers.forEach(server -> server.stall(List.of(2)));
+            servers.forEach(server -> server.breakReadsAfter(1));
+            assertThat(read(it -> it.backward().local())).isEqualTo(ALL.reversed());
+            assertThat(read(it -> it.backward().local().afterOrdinal(ordinal(5)).limit(1)))
+                    .containsExactly(4);
         }
 
         @Test

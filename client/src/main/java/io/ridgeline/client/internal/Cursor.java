@@ -1,6 +1,5 @@
 package io.ridgeline.client.internal;
 
-import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.client.Position;
@@ -96,9 +95,9 @@ public final class Cursor {
     ///
     /// @param after the position at which it begins; null if only the server knows that
     public static Cursor ordered(
-            SessionPosition client, @Nullable Position after, OrderStart start, boolean backward) {
-        Cursor cursor = new Cursor(client, Source.all(), null, after, backward, false);
-        cursor.order = new OrderedPlace(start, backward);
+            SessionPosition client, @Nullable Position after, OrderedPlace order) {
+        Cursor cursor = new Cursor(client, Source.all(), null, after, order.backward, false);
+        cursor.order = order;
         return cursor;
     }
 

@@ -66,8 +66,9 @@ public record FeedFactory(
     }
 
     private Feed openSource(Cursor cursor, Feed.Request request, boolean endless) {
-        if (cursor.order() != null) {
-            return new OrderedFeed(this, request, endless);
+        OrderedPlace order = cursor.order();
+        if (order != null) {
+            return new OrderedFeed(this, request, endless, order.isGuaranteed());
         }
         return cursor.source instanceof Source.Everything
                 ? new AllPartitionsFeed(this, cursor, request, endless)

@@ -2,6 +2,7 @@ package io.ridgeline.client.internal;
 
 import io.grpc.CallOptions;
 import io.ridgeline.api.v1.ReadResponse;
+import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.client.ErrorCode;
@@ -20,11 +21,16 @@ public final class OrderedFeed implements Feed, FeedPolicy {
 
     private final SingleNodeFeed messages;
     private final int checkpointField;
+    private final boolean isGuaranteed;
     private boolean hasAnswered;
+    private int eventsWithoutOrdinal;
     private int notReplicas;
     private volatile boolean closed;
 
-    OrderedFeed(FeedFactory feeds, Request request, boolean endless) {
+    /// @param isGuaranteed false for a backward read without checkpoints, in which the ordinals of
+    ///   the events are checked instead
+    OrderedFeed(FeedFactory feeds, Request request, boolean endless, boolean isGuaranteed) {
+        this.isGuaranteed = isGuaranteed;
         checkpointField =
                 endless
                         ? SubscribeFrame.OPAQUE_CHECKPOINT_FIELD_NUMBER
@@ -58,13 +64,46 @@ public final class OrderedFeed implements Feed, FeedPolicy {
         } catch (FailureException e) {
             throw notReplicas >= NOT_REPLICA_MAX ? upgradeRequired() : e;
         }
-        if (message == null
-                ? !hasAnswered && !closed
-                : checkpointOf(message, checkpointField).isEmpty()) {
+        if (isFromOlderNode(message)) {
             throw upgradeRequired();
         }
         hasAnswered = true;
         return message;
+    }
+
+    /// @param message null at the end
+    private boolean isFromOlderNode(byte @Nullable [] message) {
+        if (message == null) {
+            return isGuaranteed && !hasAnswered && !closed;
+        } else if (isGuaranteed) {
+            return checkpointOf(message, checkpointField).isEmpty();
+        }
+        ProtoReader reader = new ProtoReader(message, 0, message.length);
+        for (int field = reader.field(); field != 0; field = reader.field()) {
+            if (field == ReadResponse.EVENTS_FIELD_NUMBER) {
+                int size = reader.size();
+                if (hasOrdinal(
+                        new ProtoReader(message, reader.position(), reader.position() + size))) {
+                    return false;
+                }
+                eventsWithoutOrdinal++;
+                reader.advance(size);
+            } else {
+                reader.skip();
+            }
+        }
+        // The oldest event can have the ordinal 0, which is not sent.
+        return eventsWithoutOrdinal > 1;
+    }
+
+    private static boolean hasOrdinal(ProtoReader event) {
+        for (int field = event.field(); field != 0; field = event.field()) {
+            if (field == RecordedEvent.ORDINAL_FIELD_NUMBER) {
+                return true;
+            }
+            event.skip();
+        }
+        return false;
     }
 
     private FailureException upgradeRequired() {
@@ -83,7 +122,7 @@ public final class OrderedFeed implements Feed, FeedPolicy {
 
     @Override
     public boolean announcesStart() {
-        return true;
+        return isGuaranteed;
     }
 
     @Override

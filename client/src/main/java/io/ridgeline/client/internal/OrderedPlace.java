@@ -14,14 +14,18 @@ import java.util.regex.Pattern;
 public final class OrderedPlace {
     private static final Pattern WITHIN_MESSAGE = Pattern.compile("(.*)\\.([ab])([0-9]{1,19})");
 
-    private final boolean backward;
+    final boolean backward;
     private final OrderStart start;
+    private final boolean isGuaranteed;
     private String checkpoint = "";
     private long lastOrdinal = -1;
     private boolean isWithinMessage;
 
     /// @param start where the first call begins
-    public OrderedPlace(OrderStart start, boolean backward) {
+    /// @param isGuaranteed false for a backward read that does not wait for the coordinators, and
+    ///   so gets no checkpoints
+    public OrderedPlace(OrderStart start, boolean backward, boolean isGuaranteed) {
+        this.isGuaranteed = isGuaranteed;
         this.start = start;
         this.backward = backward;
     }
@@ -52,6 +56,10 @@ public final class OrderedPlace {
 
     public static OrderStart atTime(Instant time) {
         return OrderStart.newBuilder().setCommitMicros(Micros.of(time)).build();
+    }
+
+    public boolean isGuaranteed() {
+        return isGuaranteed;
     }
 
     /// {@return whether a server has named a checkpoint, which replaces any other start}

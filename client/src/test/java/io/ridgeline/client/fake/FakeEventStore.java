@@ -242,7 +242,16 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
         } else if (!refuses(asked, answers)) {
             List<PartitionEnded> ends =
                     asked.stream().flatMap(each -> server.store.ended(each).stream()).toList();
-            List<RecordedEvent> events = after(request.getAfter(), asked);
+            List<RecordedEvent> events =
+                    after(request.getAfter(), asked).stream()
+                            .map(it ->
+                                    server.hasOrder
+                                            ? it
+                                            : it.toBuilder()
+                                                    .clearOrdinal()
+                                                    .clearCommitMicros()
+                                                    .build())
+                            .toList();
             long limit = request.hasLimit() ? request.getLimit() : Long.MAX_VALUE;
             send(
                     cut(events, false, 0, false, limit),

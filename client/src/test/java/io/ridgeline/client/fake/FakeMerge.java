@@ -109,7 +109,7 @@ final class FakeMerge {
                             .build());
             left -= events.size();
             events = take(request.getAfter(), request.getFilter(), backward, left);
-            if (!server.stalled.isEmpty()) {
+            if (request.getOrdered() && !server.stalled.isEmpty()) {
                 answers.onError(
                         FakeEventStore.exception(
                                 InMemoryEventStore.error(
