@@ -264,7 +264,11 @@ public final class SubscribeCommand extends ClientCommand {
                         "waiting for %s %s, probably for lack of a quorum; see 'ridgeline health'"
                                 .formatted(
                                         partitions.size() == 1 ? "partition" : "partitions",
-                                        PartitionNumbers.list(partitions)));
+                                        String.join(
+                                                ", ",
+                                                partitions.stream()
+                                                        .map(Integer::toUnsignedString)
+                                                        .toList())));
             }
         }
 
