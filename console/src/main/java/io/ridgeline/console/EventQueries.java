@@ -9,8 +9,10 @@ import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamPage;
+import io.ridgeline.spi.storage.Condition;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -25,7 +27,8 @@ final class EventQueries {
     private static final int PAGE_ITEMS = 50;
     private static final int PAGE_BYTES_MAX = 16 << 20;
 
-    /// The time after which a page ends with the partition that is being searched.
+    /// The time after which a page of a stream or partition ends, while it passes over events that
+    /// are too new.
     private static final long PAGE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final int PREVIEW_BYTES = 160;
@@ -56,51 +59,69 @@ final class EventQueries {
                         : new JsonFields().put("pageToken", page.nextPageToken()));
     }
 
-    /// {@return a page of events, partition by partition, and newest first in each}
+    /// {@return a page of events, newest first; or the one with the requested id}
     static JsonFields events(RidgelineClient client, Parameters parameters) {
         EventSelection selection = EventSelection.of(parameters);
-        List<Source> sources =
-                selection.source().equals(Source.all())
-                        ? client.partitions().stream().map(Source::partition).toList()
-                        : List.of(selection.source());
-        int first =
-                parameters.text("source").isEmpty()
-                        ? 0
-                        : (int) Math.min(parameters.number("source"), sources.size());
+        if (!parameters.text("id").isBlank()) {
+            return page(
+                    client.get(parameters.id("id")).map(EventQueries::summary).stream().toList(),
+                    null);
+        }
+        Instant until = parameters.time("until");
+        boolean isAll = selection.source().equals(Source.all());
+        // A local read also works without a quorum.
+        Read read = selection.read(client).local().backward();
+        if (isAll && !parameters.text("before").isEmpty()) {
+            read.afterOrdinal(parameters.ordinal("before"));
+        } else if (isAll && until != null) {
+            read.fromTime(until);
+        } else if (!isAll && !parameters.text("from").isEmpty()) {
+            read.from(parameters.number("from"));
+        }
+        if (isAll || until == null) {
+            // One more event tells whether there is a next page.
+            read.limit(PAGE_ITEMS + 1);
+        }
         List<JsonFields> found = new ArrayList<>();
         long bytesLeft = PAGE_BYTES_MAX;
         long startNanos = System.nanoTime();
-        for (int i = first; i < sources.size(); i++) {
-            if (i > first && System.nanoTime() - startNanos >= PAGE_NANOS) {
-                return page(found, new JsonFields().put("source", i));
-            }
-            // A local read also works without a quorum. One more event tells where the next page
-            // begins.
-            Read read =
-                    selection
-                            .read(client, sources.get(i))
-                            .local()
-                            .backward()
-                            .limit(PAGE_ITEMS - found.size() + 1);
-            if (i == first && !parameters.text("from").isEmpty()) {
-                read.from(parameters.number("from"));
-            }
-            try (EventIterator events = read.iterator()) {
-                while (events.hasNext()) {
-                    RecordedEvent event = events.next();
-                    if (found.size() == PAGE_ITEMS || bytesLeft <= 0) {
-                        long from =
-                                selection.source() instanceof Source.OneStream
-                                        ? event.version()
-                                        : event.sequence();
-                        return page(found, new JsonFields().put("source", i).put("from", from));
-                    }
+        long lastOrdinal = Long.MAX_VALUE;
+        try (EventIterator events = read.iterator()) {
+            while (events.hasNext()) {
+                RecordedEvent event = events.next();
+                if (found.size() == PAGE_ITEMS || bytesLeft <= 0) {
+                    // A text, since JavaScript would round the number.
+                    return page(
+                            found,
+                            isAll
+                                    ? new JsonFields().put("before", Long.toString(lastOrdinal))
+                                    : from(selection, event));
+                } else if (isAll
+                        || until == null
+                        || !event.commitTime().orElse(until).isAfter(until)) {
                     bytesLeft -= event.sizeBytes();
                     found.add(summary(event));
+                    // The placeholder of a lost event is not at the place of its ordinal.
+                    lastOrdinal =
+                            event.type().equals(Condition.GIVEN_UP_TYPE)
+                                    ? lastOrdinal
+                                    : event.ordinal();
+                } else if (System.nanoTime() - startNanos >= PAGE_NANOS) {
+                    return page(found, from(selection, event));
                 }
             }
         }
         return page(found, null);
+    }
+
+    /// {@return the parameters of the page of a stream or partition that begins with an event}
+    private static JsonFields from(EventSelection selection, RecordedEvent event) {
+        return new JsonFields()
+                .put(
+                        "from",
+                        selection.source() instanceof Source.OneStream
+                                ? event.version()
+                                : event.sequence());
     }
 
     /// {@return the event at a sequence, with the beginning of its data and metadata in Base64}
@@ -138,6 +159,8 @@ final class EventQueries {
                 .put("sequence", event.sequence())
                 .put("type", event.type())
                 .put("created", event.created().toString())
+                .put("ordinal", Long.toString(event.ordinal()))
+                .put("committed", event.commitTime().map(Instant::toString).orElse(null))
                 .put(
                         "tags",
                         event.tags().stream().map(tag -> tag.key() + "=" + tag.value()).toList())

@@ -44,9 +44,9 @@ record EventSelection(Source source, String streamPrefix, String type, @Nullable
         return new Tag(text.substring(0, separator), text.substring(separator + 1));
     }
 
-    /// {@return a read of the selected events in a part of the source}
-    Read read(RidgelineClient client, Source part) {
-        Read read = client.read(part);
+    /// {@return a read of the selected events}
+    Read read(RidgelineClient client) {
+        Read read = client.read(source);
         if (!streamPrefix.isEmpty()) {
             read.streamPrefix(streamPrefix);
         }

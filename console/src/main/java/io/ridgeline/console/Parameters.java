@@ -4,8 +4,11 @@ import io.ridgeline.admin.PartitionNumbers;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +56,35 @@ record Parameters(JsonObject json) {
             throw new IllegalArgumentException("%s is '%s'; enter a number".formatted(name, text));
         }
         return Long.parseLong(text);
+    }
+
+    long ordinal(String name) {
+        try {
+            return Long.parseLong(required(name));
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(
+                    "%s is '%s'; enter an ordinal".formatted(name, text(name)), e);
+        }
+    }
+
+    UUID id(String name) {
+        String text = required(name);
+        if (!text.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
+            throw new IllegalArgumentException(
+                    "%s is '%s'; enter a whole UUID, with its hyphens".formatted(name, text));
+        }
+        return UUID.fromString(text);
+    }
+
+    /// {@return a time with an offset; null if it is missing}
+    @Nullable Instant time(String name) {
+        try {
+            return text(name).isBlank() ? null : Instant.parse(required(name));
+        } catch (DateTimeParseException e) {
+            throw new IllegalArgumentException(
+                    "'%s' is not a time; enter one such as 2026-12-24 18:00".formatted(text(name)),
+                    e);
+        }
     }
 
     /// {@return a small number from 0; null if it is missing}

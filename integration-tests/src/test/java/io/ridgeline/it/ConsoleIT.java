@@ -10,6 +10,7 @@ import io.netty.handler.ssl.SslProvider;
 import io.restassured.RestAssured;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.client.Append;
+import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
@@ -344,7 +345,7 @@ class ConsoleIT {
                 .isIn("dark", "light");
         browser.press(ROWS + " button");
         browser.awaitText("dialog pre", "{\n  \"order\": 9007199254740993,\n", "249.90");
-        browser.screenshot("events");
+        browser.screenshot("event");
         browser.type("dialog button", Browser.ESCAPE);
         browser.awaitCount("dialog[open]", 0);
         browser.press("#theme");
@@ -363,6 +364,64 @@ class ConsoleIT {
         browser.type("[name=tag]", "region=us" + Browser.ENTER);
         browser.awaitCount(ROWS, 2);
         browser.screenshot("filters");
+    }
+
+    @Test
+    void theNewestEventsOfAllPartitionsComeFirstAndAreFoundByTimeAndId() {
+        List<AppendResult> results = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            results.add(
+                    client.append("customers-" + i)
+                            .event("CustomerRegistered", "{\"name\":\"Customer %d\"}".formatted(i))
+                            .send());
+            results.add(
+                    client.append("baskets-" + i)
+                            .event(
+                                    EventData.json(
+                                                    "BasketOpened",
+                                                    "{\"customer\":%d,\"currency\":\"EUR\"}"
+                                                            .formatted(i))
+                                            .withTag("region", i % 3 == 0 ? "us" : "eu"))
+                            .send());
+        }
+        List<String> newestFirst =
+                results.reversed().stream().map(it -> it.streams().getFirst().stream()).toList();
+        String streams = ROWS + " td:nth-child(2)";
+        Browser browser = enterToken(admin, "events");
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .untilAsserted(() -> {
+                    browser.press(".filters .primary");
+                    browser.awaitCount(ROWS, 50);
+                    assertThat(browser.texts(streams)).isEqualTo(newestFirst.subList(0, 50));
+                });
+        browser.press("#theme");
+        browser.screenshot("events");
+        browser.press("#theme");
+        browser.press(".more button");
+        browser.awaitCount(ROWS, 100);
+        assertThat(browser.texts(streams).subList(0, 60)).isEqualTo(newestFirst);
+
+        browser.type("[name=type]", "BasketOpened");
+        browser.type("[name=until]", results.get(5).commitTime().orElseThrow() + Browser.ENTER);
+        browser.awaitCount(ROWS, 3);
+        assertThat(browser.texts(streams)).containsExactly("baskets-2", "baskets-1", "baskets-0");
+        browser.type("[name=id]", results.get(40).eventIds().getFirst() + Browser.ENTER);
+        browser.awaitCount(ROWS, 1);
+        browser.press(ROWS + " button");
+        browser.awaitText("dialog", "customers-20", Long.toString(results.get(40).lastOrdinal()));
+
+        browser.open(console() + "#/events?stream=baskets-0&until=2023-01-01");
+        browser.awaitText("main", "No events found.");
+        browser.open(console() + "#/events?stream=baskets-0&until=2090-01-01+18:00");
+        browser.awaitText(ROWS, "BasketOpened");
+        awaitAnswer(admin, "events", "{'until':'2026-02-30'}", "is not a time");
+        awaitAnswer(admin, "events", "{'id':'1-2-3-4-5'}", "enter a whole UUID");
+        awaitAnswer(
+                reader,
+                "events",
+                "{'id':'%s'}".formatted(results.getFirst().eventIds().getFirst()),
+                "\"items\":[]");
     }
 
     @Test

@@ -12,6 +12,14 @@ export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 /** Returns the local time as 2026-12-24 18:00:00, which is the format of this locale. */
 export const time = (instant) => new Date(instant).toLocaleString('sv');
 
+/** Returns the last instant of a local day, minute or second such as 2026-12-24 18:00, and any other text unchanged. */
+export function endOfTime(text) {
+  const [, day, minute = '23:59', second = ':59'] = text.trim().match(/^(\d{4}-\d\d-\d\d)(?:[ T](\d\d:\d\d)(:\d\d)?)?$/) ?? [];
+  const end = new Date(`${day}T${minute}${second}`);
+  // Browsers take February 30 for a day in March.
+  return day && time(end).startsWith(day) ? end.toISOString().replace('.000Z', '.999999Z') : text;
+}
+
 export function duration(seconds) {
   if (!seconds) return '–';
   if (seconds < 0.001) return `${Math.round(seconds * 1e6)} µs`;

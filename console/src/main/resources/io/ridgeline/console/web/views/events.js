@@ -2,7 +2,7 @@
 import { html, nothing } from '../template.js';
 import { ask, lines, search } from '../api.js';
 import { content } from '../content.js';
-import { counted, time } from '../format.js';
+import { counted, endOfTime, time } from '../format.js';
 import { badge, errorNotice, facts, field, link, placeholder, searchResults, submitTo, table } from '../widgets.js';
 
 const TAIL_EVENTS_MAX = 200;
@@ -15,7 +15,8 @@ export function events(context) {
     ['Stream', (event) => event.stream],
     ['Version', (event) => event.version, 'number'],
     ['Created', (event) => time(event.created)],
-    ['Tags', (event) => event.tags.map((tag) => html`<a href=${link('events', { ...parameters, tag })}>${badge(tag)}</a>`)],
+    ['Committed', (event) => (event.committed ? time(event.committed) : '–')],
+    ['Tags', (event) => event.tags.map((tag) => html`<a href=${link('events', { ...parameters, id: '', tag })}>${badge(tag)}</a>`)],
     ['Data', (event) => html`<code>${event.preview}</code>`, 'preview'],
   ];
   const list = (parameters.live ? liveTail : storedEvents)(columns, context);
@@ -24,10 +25,12 @@ export function events(context) {
       ${field('Stream', 'stream', parameters.stream, 'all streams')}
       ${parameters.partition
         ? field('Partition', 'partition', parameters.partition, 'all partitions')
-        : field('Partition key', 'key', parameters.key, 'same as the stream')}
+        : field('Partition key', 'key', parameters.key, 'the stream')}
       ${field('Stream begins with', 'prefix', parameters.prefix, 'any prefix')}
       ${field('Type', 'type', parameters.type, 'all types')}
       ${field('Tag', 'tag', parameters.tag, 'key=value')}
+      ${field('Committed until', 'until', parameters.until, '2026-12-24 18:00')}
+      ${field('Event id', 'id', parameters.id, 'any id')}
       <button class="primary">Search</button>
       <button name="live" value="true">Live tail</button>
     </form>
@@ -35,11 +38,11 @@ export function events(context) {
 }
 
 function storedEvents(columns, context) {
-  const { stream, partition } = context.parameters;
-  const found = search('events', context.parameters, context);
+  const { id, until = '' } = context.parameters;
+  const found = search('events', { ...context.parameters, until: endOfTime(until) }, context);
   return () => html`
     ${searchResults('Events', columns, found)}
-    <small>${stream || partition ? 'Newest first.' : 'Partition by partition, and newest first in each.'}</small>`;
+    <small>${id ? 'A search by id ignores the other fields.' : 'Newest first.'}</small>`;
 }
 
 function liveTail(columns, { parameters, signal, update }) {
@@ -103,6 +106,8 @@ function details(event, session) {
       ['Version', event.version],
       ['Id', event.id],
       ['Created', event.created],
+      ['Committed', event.committed ?? '–'],
+      ['Ordinal', event.ordinal],
       ['Position', `partition ${partition}, sequence ${sequence}`],
       ['Partition key', partitionKey],
       ['Content type', (event.contentType || 'application/json') + (event.schemaId ? `, schema ${event.schemaId}` : '')],
