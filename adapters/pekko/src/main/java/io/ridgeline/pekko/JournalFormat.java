@@ -13,8 +13,9 @@ import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.Tagged;
 import scala.jdk.javaapi.CollectionConverters;
 
-/// The layout of a journal: one partition key, and a stream for each persistence id. The version of
-/// an event is its sequence number minus 1, so the highest number survives any deletion.
+/// The layout of a journal: a stream for each persistence id. They share one partition key, unless
+/// the journal is *spread*. The version of an event is its sequence number minus 1, so the highest
+/// number survives any deletion.
 final class JournalFormat {
     static final String TAG = "pekko-tag";
 
@@ -24,28 +25,54 @@ final class JournalFormat {
     private static final String WRITER = "writer";
     private static final String ADAPTER_MANIFEST = "adapter-manifest";
 
-    private final String key;
+    private final String context;
+    private final boolean isSpread;
     private final PayloadFormat payloads;
 
     JournalFormat(ActorSystem system, Config journal) {
-        key = journal.getString("context");
+        context = journal.getString("context");
+        isSpread = isSpread(journal);
+        if (isSpread && context.contains("/")) {
+            throw new IllegalArgumentException(
+                    "the context of a spread journal is \"%s\"; leave out the /, or its streams could be those of another journal"
+                            .formatted(context));
+        }
         payloads = new PayloadFormat(system);
     }
 
-    String key() {
-        return key;
+    /// Sections that were copied from an earlier release lack the setting.
+    static boolean isSpread(Config journal) {
+        return journal.hasPath("spread") && journal.getBoolean("spread");
+    }
+
+    boolean isSpread() {
+        return isSpread;
+    }
+
+    String context() {
+        return context;
+    }
+
+    /// {@return the partition key of an entity}
+    String key(String persistenceId) {
+        return isSpread ? stream(persistenceId) : context;
     }
 
     String stream(String persistenceId) {
-        return stream(key, persistenceId);
+        return stream(context, persistenceId);
     }
 
-    static String stream(String key, String persistenceId) {
-        return key + "/" + persistenceId;
+    static String stream(String context, String persistenceId) {
+        return context + "/" + persistenceId;
     }
 
     Source source(String persistenceId) {
-        return Source.stream(stream(persistenceId), key);
+        return Source.stream(stream(persistenceId), key(persistenceId));
+    }
+
+    /// {@return whether an event in a stream with the journal's prefix belongs to the journal}
+    boolean owns(RecordedEvent event) {
+        return event.partitionKey().equals(isSpread ? event.stream() : context);
     }
 
     static long sequenceNr(RecordedEvent event) {
@@ -80,7 +107,7 @@ final class JournalFormat {
                 PersistentRepr.apply(
                                 stored.payload(),
                                 sequenceNr(event),
-                                event.stream().substring(key.length() + 1),
+                                event.stream().substring(context.length() + 1),
                                 stored.text(ADAPTER_MANIFEST),
                                 false,
                                 ActorRef.noSender(),

@@ -139,7 +139,7 @@ public final class RidgelineJournal extends AsyncWriteJournal {
 
     private Append appendAfter(String persistenceId, long lastVersion) {
         return client.append(format.stream(persistenceId))
-                .partitionKey(format.key())
+                .partitionKey(format.key(persistenceId))
                 .expect(Expect.version(lastVersion));
     }
 
@@ -149,7 +149,7 @@ public final class RidgelineJournal extends AsyncWriteJournal {
                 () -> {
                     if (toSequenceNr > 0) {
                         client.trim(format.stream(persistenceId))
-                                .partitionKey(format.key())
+                                .partitionKey(format.key(persistenceId))
                                 .upTo(toSequenceNr - 1)
                                 .send();
                     }
@@ -160,11 +160,24 @@ public final class RidgelineJournal extends AsyncWriteJournal {
 
     @Override
     public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-        Supplier<Long> highest =
-                () -> client.range(format.stream(persistenceId), format.key()).lastVersion() + 1;
+        Supplier<Long> highest = () -> highestSequenceNr(persistenceId);
         return ScalaFutures.of(
                 order.submit(
                         persistenceId, () -> CompletableFuture.supplyAsync(highest, blocking)));
+    }
+
+    private long highestSequenceNr(String persistenceId) {
+        String stream = format.stream(persistenceId);
+        long highest = client.range(stream, format.key(persistenceId)).lastVersion() + 1;
+        // The entity would silently begin again without its state.
+        if (highest == 0
+                && format.isSpread()
+                && client.range(stream, format.context()).lastVersion() >= 0) {
+            throw new IllegalStateException(
+                    "%s has events from before the journal \"%s\" was spread; set spread = off again, or choose a new context"
+                            .formatted(persistenceId, format.context()));
+        }
+        return highest;
     }
 
     @Override

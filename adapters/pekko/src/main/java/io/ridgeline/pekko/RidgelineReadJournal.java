@@ -1,5 +1,6 @@
 package io.ridgeline.pekko;
 
+import static io.ridgeline.client.Source.all;
 import static io.ridgeline.client.Source.key;
 
 import com.typesafe.config.Config;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
@@ -37,9 +39,10 @@ import scala.jdk.javaapi.CollectionConverters;
 /// The queries by persistence id and by tag, for Java.
 ///
 /// Events come in the order of the journal, without gaps or duplicates, and the server waits for a
-/// slow consumer. Offsets are of type [Sequence], and a query continues *after* its offset. The
-/// `current…` queries include all events that were persisted before they started. The others are
-/// subscriptions, each with a thread of its own.
+/// slow consumer. Offsets are of type [Sequence], and a query continues *after* its offset. In a
+/// spread journal, an offset is the ordinal of its event. The `current…` queries include all events
+/// that were persisted before they started. The others are subscriptions, each with a thread of its
+/// own.
 public final class RidgelineReadJournal
         implements EventsByPersistenceIdQuery,
                 CurrentEventsByPersistenceIdQuery,
@@ -51,7 +54,10 @@ public final class RidgelineReadJournal
     private final RidgelineClient client;
     private final Executor blocking;
     private final JournalFormat format;
-    private final KeyOffsets offsets;
+
+    /// Blocks for the first event of each partition, unless the journal is spread.
+    private final ToLongFunction<RecordedEvent> offsets;
+
     private final EventAdapters adapters;
 
     RidgelineReadJournal(ActorSystem system, Config config) {
@@ -60,7 +66,8 @@ public final class RidgelineReadJournal
         client = extension.client();
         blocking = extension.blocking();
         format = new JournalFormat(system, system.settings().config().getConfig(journal));
-        offsets = client.key(format.key()).offsets();
+        KeyOffsets ofKey = client.key(format.context()).offsets();
+        offsets = format.isSpread() ? RecordedEvent::ordinal : event -> ofKey.of(event) + 1;
         adapters = Persistence.get(system).adaptersFor(journal);
     }
 
@@ -81,7 +88,8 @@ public final class RidgelineReadJournal
         Supplier<Source<EventEnvelope, NotUsed>> choose =
                 () -> {
                     long highest =
-                            client.range(format.stream(persistenceId), format.key()).lastVersion()
+                            client.range(format.stream(persistenceId), format.key(persistenceId))
+                                            .lastVersion()
                                     + 1;
                     if (highest >= toSequenceNr) {
                         return currentEventsByPersistenceId(
@@ -102,27 +110,42 @@ public final class RidgelineReadJournal
 
     @Override
     public Source<EventEnvelope, NotUsed> currentEventsByTag(String tag, Offset offset) {
-        long first = firstOffset(offset);
-        return current(() ->
-                        client.read(key(format.key()))
-                                .matching(Query.tags(JournalFormat.TAG, tag))
-                                .from(first))
+        long seen = valueOf(offset);
+        return current(() -> readAfter(seen).matching(Query.tags(JournalFormat.TAG, tag)))
+                .filter(format::owns)
                 .mapConcat(this::envelopes);
+    }
+
+    private Read readAfter(long offset) {
+        if (!format.isSpread()) {
+            return client.read(key(format.context())).from(offset);
+        }
+        Read read = client.read(all()).ordered().streamPrefix(format.stream(""));
+        return offset == 0 ? read : read.afterOrdinal(offset);
     }
 
     @Override
     public Source<EventEnvelope, NotUsed> eventsByTag(String tag, Offset offset) {
-        long first = firstOffset(offset);
+        long seen = valueOf(offset);
         return live(() ->
-                        client.subscribe(key(format.key()))
+                        subscribeAfter(seen)
                                 .matching(Query.tags(JournalFormat.TAG, tag))
-                                .from(first)
                                 .name("pekko"))
+                .filter(format::owns)
                 .mapConcat(this::envelopes);
     }
 
+    private SubscriptionBuilder subscribeAfter(long offset) {
+        if (!format.isSpread()) {
+            return client.subscribe(key(format.context())).from(offset);
+        }
+        SubscriptionBuilder builder =
+                client.subscribe(all()).ordered().streamPrefix(format.stream(""));
+        return offset == 0 ? builder : builder.afterOrdinal(offset);
+    }
+
     /// Offsets count from 1, as in other journals, so that `Sequence(0)` is the beginning.
-    private static long firstOffset(Offset offset) {
+    private static long valueOf(Offset offset) {
         if (offset instanceof Sequence sequence) {
             return Math.max(0, sequence.value());
         }
@@ -152,7 +175,7 @@ public final class RidgelineReadJournal
         return CollectionConverters.asJava(adapted.events()).stream()
                 .map(payload ->
                         new EventEnvelope(
-                                Offset.sequence(offsets.of(event) + 1),
+                                Offset.sequence(offsets.applyAsLong(event)),
                                 message.persistenceId(),
                                 message.sequenceNr(),
                                 payload,
@@ -173,7 +196,7 @@ public final class RidgelineReadJournal
         }
         RecordedEvent event = events.next();
         // Later stages must not block, which the first offset in each partition does.
-        offsets.of(event);
+        var unused = offsets.applyAsLong(event);
         return Optional.of(event);
     }
 

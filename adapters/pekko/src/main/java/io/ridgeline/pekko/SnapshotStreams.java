@@ -21,7 +21,8 @@ final class SnapshotStreams {
     private final String context;
     private final @Nullable String formerContext;
 
-    /// The contexts of all journals of the application.
+    /// The contexts of all journals of the application, except spread ones, which that release did
+    /// not have.
     private final List<String> journals;
 
     /// @param root the configuration of the actor system
@@ -48,6 +49,9 @@ final class SnapshotStreams {
                                                 .equals(entry.getValue().unwrapped()))
                         .map(entry -> entry.getKey().replaceFirst("class$", "context"))
                         .filter(root::hasPath)
+                        .filter(path ->
+                                !JournalFormat.isSpread(
+                                        root.getConfig(path.replaceFirst("\\.context$", ""))))
                         .map(root::getString)
                         .toList();
     }

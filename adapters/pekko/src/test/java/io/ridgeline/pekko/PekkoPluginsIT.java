@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.ridgeline.adapter.testing.TestCluster;
+import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.VersionConflictException;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +16,7 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.AbstractPersistentActor;
+import org.apache.pekko.persistence.JournalProtocol;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotProtocol;
@@ -148,6 +150,58 @@ class PekkoPluginsIT {
     }
 
     @Test
+    void aSpreadJournalUsesAllPartitionsWithOrdinalsAsOffsets() throws Exception {
+        ask(writer("unspread"), new Tagged("foreign", Set.of("red")));
+        ActorSystem spread =
+                ActorSystem.create(
+                        "spread",
+                        ConfigFactory.parseString("ridgeline.journal.spread = on")
+                                .withFallback(PekkoSuitesIT.settings(cluster, context)));
+        try {
+            RidgelineReadJournal ordered =
+                    PersistenceQuery.get(spread)
+                            .getReadJournalFor(
+                                    RidgelineReadJournal.class, RidgelineReadJournal.IDENTIFIER);
+            var live = collect(ordered.eventsByTag("red", Offset.noOffset()).take(8));
+            List<String> ids = List.of("a", "b", "c", "d", "e", "f", "g", "a");
+            ids.forEach(id -> ask(writer(spread, id), new Tagged(id, Set.of("red"))));
+            assertThat(ask(writer(spread, "a"), "untagged")).isEqualTo(3L);
+
+            List<EventEnvelope> all = live.get();
+            assertThat(all).extracting(EventEnvelope::persistenceId).isEqualTo(ids);
+            RecordedEvent second =
+                    cluster.client()
+                            .read(io.ridgeline.client.Source.stream(context + "/b"))
+                            .linearizable()
+                            .first()
+                            .orElseThrow();
+            assertThat(all.get(1).offset()).isEqualTo(Offset.sequence(second.ordinal()));
+            assertThat(collect(ordered.currentEventsByTag("red", all.get(1).offset())).get())
+                    .isEqualTo(all.subList(2, 8));
+            assertThat(collect(ordered.eventsByTag("red", all.get(6).offset()).take(1)).get())
+                    .containsExactly(all.get(7));
+            assertThat(collect(ordered.eventsByPersistenceId("a", 1, 2)).get())
+                    .containsExactly(all.get(0), all.get(7));
+
+            ActorRef journal = Persistence.get(spread).journalFor("", ConfigFactory.empty());
+            assertThat(
+                            Patterns.askWithReplyTo(
+                                            journal,
+                                            replyTo ->
+                                                    new JournalProtocol.ReplayMessages(
+                                                            1, 9, 9, "unspread", replyTo),
+                                            TestCluster.PATIENCE)
+                                    .toCompletableFuture()
+                                    .get())
+                    .asString()
+                    .contains("set spread = off again");
+        } finally {
+            spread.terminate();
+            spread.getWhenTerminated().toCompletableFuture().join();
+        }
+    }
+
+    @Test
     void deletedSnapshotsAreTrimmedUpToTheOldestRemainingOne() {
         ActorRef store = Persistence.get(system).snapshotStoreFor("", ConfigFactory.empty());
         for (int number = 1; number <= 3; number++) {
@@ -165,6 +219,10 @@ class PekkoPluginsIT {
     }
 
     private ActorRef writer(String id) {
+        return writer(system, id);
+    }
+
+    private static ActorRef writer(ActorSystem system, String id) {
         return system.actorOf(Props.create(Writer.class, () -> new Writer(id)));
     }
 

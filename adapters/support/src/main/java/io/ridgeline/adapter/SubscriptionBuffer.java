@@ -12,6 +12,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A subscription for consumers that pull. The server waits while the buffer is full. Omits the
@@ -30,7 +31,7 @@ public final class SubscriptionBuffer implements AutoCloseable {
 
     private final Queue<RecordedEvent> events = new ArrayDeque<>();
     private final AtomicInteger pendingSignals = new AtomicInteger();
-    private final KeyOffsets offsets;
+    private final ToLongFunction<RecordedEvent> offsets;
     private final Subscription subscription;
     private volatile Runnable listener = () -> {};
     private long bytes;
@@ -41,6 +42,13 @@ public final class SubscriptionBuffer implements AutoCloseable {
     ///
     /// @param offsets those of its key, which then convert the buffered events without blocking
     public SubscriptionBuffer(SubscriptionBuilder builder, KeyOffsets offsets) {
+        this(builder, offsets::of);
+    }
+
+    /// Starts the subscription.
+    ///
+    /// @param offsets called for each event before it is buffered, so that it need not block later
+    public SubscriptionBuffer(SubscriptionBuilder builder, ToLongFunction<RecordedEvent> offsets) {
         this.offsets = offsets;
         subscription = builder.start(this::add);
         var unused = subscription.done().whenComplete((nothing, cause) -> end(cause));
@@ -75,7 +83,7 @@ public final class SubscriptionBuffer implements AutoCloseable {
     private void loadOffset(RecordedEvent event) {
         while (!isClosed()) {
             try {
-                offsets.of(event);
+                var unused = offsets.applyAsLong(event);
                 return;
             } catch (RidgelineException e) {
                 if (!OUTAGES.contains(e.code())) {
