@@ -25,6 +25,6 @@ class PeerMessageTypeTest {
                 .isEqualTo(
                         Map.of(
                                 0x43, "CLOCK", 0x4C, "SURVEY", 0x52, "HELLO", 0x53, "SCHEMAS", 0x54,
-                                "TRACE", 0x55, "USERS"));
+                                "TRACE", 0x55, "USERS", 0x46, "FETCH", 0x56, "VIEWS"));
     }
 }

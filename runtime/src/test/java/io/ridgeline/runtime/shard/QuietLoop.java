@@ -87,6 +87,11 @@ public final class QuietLoop {
         return new Partition(id, loop, replicas, new UnusedReader());
     }
 
+    /// {@return a partition of a quiet loop whose replica on this node has a log}
+    public static Partition withLog(PartitionId id, LogReader reader) {
+        return new Partition(id, of(new TreeMap<>()), List.of(new NodeId("a")), reader);
+    }
+
     /// Publishes the state of a partition, like its shard.
     public static void publish(Partition partition, PartitionView state) {
         partition.publish(state);
@@ -112,7 +117,8 @@ public final class QuietLoop {
         assertThat(loop.failure()).isNull();
     }
 
-    private static final class UnusedReader implements LogReader {
+    /// A log that fails the test if it is read.
+    public static class UnusedReader implements LogReader {
         @Override
         public List<Entry> entries(long firstIndex, long lastIndex, int bytesMax) {
             throw new AssertionError("unexpected read");

@@ -22,6 +22,7 @@ import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.RecordedEventWriter;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import java.nio.ByteBuffer;
@@ -109,7 +110,11 @@ class WireProperties {
                         .setData(event.getData())
                         .setMetadata(event.getMetadata())
                         .setCreatedMicros(event.getCreatedMicros())
-                        .setSchemaId(event.getSchemaId());
+                        .setSchemaId(event.getSchemaId())
+                        .setOrdinal(Ordinals.of(partition, transaction, at.place()));
+        if (transaction.commitTime() != 0) {
+            expected.setCommitMicros(Ordinals.toMicros(transaction.commitTime()));
+        }
         event.getTagsList().stream()
                 .sorted(Comparator.comparing(Tag::getKey).thenComparing(Tag::getValue))
                 .forEach(expected::addTags);
@@ -138,7 +143,11 @@ class WireProperties {
                 versions[s] = random.nextLong(1L << random.nextInt(1, 60));
             }
             transaction.assign(random.nextLong(1L << random.nextInt(1, 60)), versions);
-            Transaction stored = Transaction.parse(copy(transaction.payload()));
+            Transaction committed =
+                    random.nextBoolean()
+                            ? transaction
+                            : transaction.committedAt(Ordinals.atMicros(random.nextLong(1L << 52)));
+            Transaction stored = Transaction.parse(copy(committed.payload()));
             PartitionId partition = new PartitionId(random.nextInt());
             ProtoOutput read = new ProtoOutput(16);
             ProtoOutput followed = new ProtoOutput(16);
