@@ -89,7 +89,7 @@ final class RecoveryScenarios {
     static void random(ScenarioDriver driver) {
         SeededRandom random = driver.cluster().split("recovery", 0);
         List<SimNode> nodes = driver.cluster().nodes();
-        if (driver.cluster().plan().seed() % 3 == 0) {
+        if (driver.cluster().plan().hasOrderedReaders()) {
             driver.readInOrderWithWrongClocks();
         }
         driver.startUpgraded();
