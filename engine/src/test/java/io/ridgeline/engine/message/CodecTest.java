@@ -219,6 +219,7 @@ class CodecTest {
                         6,
                         new AppendResult.Appended(
                                 P, 1, 40, 41, List.of(new StreamVersions(S, 5, 6)), false, time)));
+        all.put("prepared-timed", new ExecuteAnswer(6, new AppendResult.Prepared(P, time)));
         all.put("clocks", new Clocks(time, 1_700_000_000_000_000L));
         all.put("close-request", new CloseRequest(time));
         all.put(
