@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Uses two servers with two partitions each, and ten events with the data 0 to 9 in ten streams.
 class ClusterOrderTest {
@@ -283,7 +285,7 @@ class ClusterOrderTest {
 
         @Test
         void givesUpOnAPartitionWithoutAQuorum() {
-            first.stall(List.of(2));
+            servers.forEach(server -> server.stall(List.of(2)));
             try (RidgelineClient hasty =
                     RidgelineClient.builder()
                             .servers(first.address())
@@ -312,6 +314,29 @@ class ClusterOrderTest {
                 await().until(() -> seen.checkpoints.contains("c" + ordinal(14)));
                 assertThat(seen.data).containsExactly(10, 11, 12, 13, 14);
                 assertThat(seen.checkpoints).doesNotHaveDuplicates();
+            }
+        }
+
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void learnsOfOtherNodesAlthoughItsOwnServesEverything(boolean ordered) {
+            int asked = first.routingRequests();
+            int local =
+                    ALL.stream()
+                            .filter(it -> results.get(it).partition() < 2)
+                            .findFirst()
+                            .orElseThrow();
+            try (RidgelineClient reader = RidgelineClient.connect(first.address())) {
+                SubscriptionBuilder builder = reader.subscribe(Source.all());
+                try (Subscription _ = (ordered ? builder.ordered() : builder).start(seen)) {
+                    await().until(() -> seen.data.size() == 10 && first.routingRequests() > asked);
+                    // Leaves time for the answer with the routing, without teaching the client any
+                    // address.
+                    assertThat(reader.read(Source.stream("none", "s" + local)).first()).isEmpty();
+                    first.stop();
+                    append(10);
+                    await().until(() -> seen.data.size() == 11);
+                }
             }
         }
 

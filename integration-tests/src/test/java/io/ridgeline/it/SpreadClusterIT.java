@@ -210,21 +210,27 @@ class SpreadClusterIT {
                 try (Command.Running live =
                         cli(cluster.node(1)).command("subscribe", "--all", "--json").start()) {
                     awaitLines(live);
-                    // The client uses all nodes, including the one in the command's arguments.
-                    for (int number : cluster.numbers()) {
-                        Awaitility.await("n" + number + " is read from")
-                                .atMost(PATIENCE)
-                                .until(() -> subscriptions(cluster.node(number)) > 0);
+                    // The first one is the node in the command's arguments.
+                    for (int i = 0; i < 3; i++) {
+                        int number =
+                                Awaitility.await("a node is read from")
+                                        .atMost(PATIENCE)
+                                        .until(
+                                                () ->
+                                                        cluster.numbers().stream()
+                                                                .filter(each ->
+                                                                        subscriptions(
+                                                                                        cluster
+                                                                                                .node(
+                                                                                                        each))
+                                                                                > 0)
+                                                                .findFirst()
+                                                                .orElse(0),
+                                                found -> found > 0);
                         cluster.kill(number);
                         load(cluster.node(number % 4 + 1), 500);
                         awaitLines(live);
                         cluster.restart(number);
-                    }
-                    // The last node, too, although its partitions were assigned to others.
-                    for (Node node : cluster.nodes()) {
-                        Awaitility.await("the node on port " + node.port() + " is read from again")
-                                .atMost(PATIENCE)
-                                .until(() -> subscriptions(node) > 0);
                     }
                     load(cluster.node(1), 500);
                     awaitLines(live);

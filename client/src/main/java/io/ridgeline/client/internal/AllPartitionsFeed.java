@@ -22,6 +22,7 @@ final class AllPartitionsFeed implements Feed, FeedPolicy {
     private volatile Feed current;
     private long refusedNanos = System.nanoTime() - REFUSALS_NANOS;
     private boolean isUnserved;
+    private boolean hasAnswered;
     private volatile boolean closed;
     private volatile @Nullable CompletableFuture<ClusterMap> awaited;
 
@@ -57,7 +58,12 @@ final class AllPartitionsFeed implements Feed, FeedPolicy {
     public byte @Nullable [] next() {
         while (true) {
             try {
-                return current.next();
+                byte[] message = current.next();
+                if (!hasAnswered && message != null) {
+                    hasAnswered = true;
+                    feeds.refresher().refreshIfUnknown();
+                }
+                return message;
             } catch (FailureException e) {
                 if (!isUnserved || !(current instanceof SingleNodeFeed)) {
                     throw e;

@@ -60,6 +60,14 @@ public final class ClusterMapRefresher implements AutoCloseable {
         }
     }
 
+    /// Asks for the map unless it is known. A call that any node can serve would otherwise never
+    /// learn of the nodes at which it can resume.
+    void refreshIfUnknown() {
+        if (!nodes.map().hasPartitions()) {
+            refresh();
+        }
+    }
+
     /// Notes a partition that an answer has named, and asks a server if the map is older than that.
     public void notePartition(int partition) {
         nodes.notePartition(partition);

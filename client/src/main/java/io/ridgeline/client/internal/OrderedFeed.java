@@ -19,6 +19,7 @@ public final class OrderedFeed implements Feed, FeedPolicy {
     /// A newer node can answer `NOT_REPLICA` too, at the moment when a partition leaves it.
     private static final int NOT_REPLICA_MAX = 3;
 
+    private final ClusterMapRefresher refresher;
     private final SingleNodeFeed messages;
     private final int checkpointField;
     private final boolean isGuaranteed;
@@ -31,6 +32,7 @@ public final class OrderedFeed implements Feed, FeedPolicy {
     ///   the events are checked instead
     OrderedFeed(FeedFactory feeds, Request request, boolean endless, boolean isGuaranteed) {
         this.isGuaranteed = isGuaranteed;
+        refresher = feeds.refresher();
         checkpointField =
                 endless
                         ? SubscribeFrame.OPAQUE_CHECKPOINT_FIELD_NUMBER
@@ -66,6 +68,9 @@ public final class OrderedFeed implements Feed, FeedPolicy {
         }
         if (isFromOlderNode(message)) {
             throw upgradeRequired();
+        }
+        if (!hasAnswered && message != null) {
+            refresher.refreshIfUnknown();
         }
         hasAnswered = true;
         return message;
