@@ -289,8 +289,10 @@ class ClusterOrderTest {
             try (RidgelineClient hasty =
                     RidgelineClient.builder()
                             .servers(first.address())
-                            .readTimeout(Duration.ofMillis(500))
+                            .readTimeout(Duration.ofSeconds(2))
                             .build()) {
+                // Connecting must not count towards the short timeout.
+                hasty.partitions();
                 assertFails(
                         ErrorCode.QUORUM_UNAVAILABLE,
                         () -> hasty.read(Source.all()).ordered().first());
@@ -320,7 +322,7 @@ class ClusterOrderTest {
         @ParameterizedTest
         @ValueSource(booleans = {false, true})
         void learnsOfOtherNodesAlthoughItsOwnServesEverything(boolean ordered) {
-            int asked = first.routingRequests();
+            int asked = first.routingAnswers();
             int local =
                     ALL.stream()
                             .filter(it -> results.get(it).partition() < 2)
@@ -329,7 +331,7 @@ class ClusterOrderTest {
             try (RidgelineClient reader = RidgelineClient.connect(first.address())) {
                 SubscriptionBuilder builder = reader.subscribe(Source.all());
                 try (Subscription _ = (ordered ? builder.ordered() : builder).start(seen)) {
-                    await().until(() -> seen.data.size() == 10 && first.routingRequests() > asked);
+                    await().until(() -> seen.data.size() == 10 && first.routingAnswers() > asked);
                     // Leaves time for the answer with the routing, without teaching the client any
                     // address.
                     assertThat(reader.read(Source.stream("none", "s" + local)).first()).isEmpty();
