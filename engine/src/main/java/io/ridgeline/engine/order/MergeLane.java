@@ -154,13 +154,17 @@ final class MergeLane {
         int count = 0;
         for (Entry entry : read.transactions()) {
             // Only trims follow the end of a partition.
-            if (entry.transaction().firstSequence() > extent.lastSequence()) {
+            if (extent.end() != null
+                    && entry.transaction().firstSequence() > extent.lastSequence()) {
                 break;
             }
             heldBytes += entry.lengthBytes();
             count++;
         }
-        page = read.transactions().subList(0, count);
+        page =
+                count == read.transactions().size()
+                        ? read.transactions()
+                        : read.transactions().subList(0, count);
         hidden = read.hidden();
         progress.heldBytes += heldBytes;
         progress.readBytes += heldBytes;

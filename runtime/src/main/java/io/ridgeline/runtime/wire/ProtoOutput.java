@@ -78,13 +78,19 @@ public final class ProtoOutput {
         }
     }
 
-    private void tag(int field, int wireType) {
-        int tag = field << 3 | wireType;
-        if (tag < 0x80) {
-            bytes[at++] = (byte) tag;
-        } else {
-            at = ByteWriter.putVarint(bytes, at, tag);
+    /// Like [#number], for a field that is numbered 16 or higher.
+    public void highNumber(int field, long value) {
+        if (value != 0) {
+            ensure(2 * VARINT_BYTES_MAX);
+            at =
+                    ByteWriter.putVarint(
+                            bytes, ByteWriter.putVarint(bytes, at, field << 3 | VARINT), value);
         }
+    }
+
+    /// All other fields are numbered below 16, so that a tag is a byte.
+    private void tag(int field, int wireType) {
+        bytes[at++] = (byte) (field << 3 | wireType);
     }
 
     public void unsigned(int field, int value) {

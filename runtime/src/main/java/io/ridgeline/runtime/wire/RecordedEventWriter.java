@@ -84,8 +84,8 @@ public final class RecordedEventWriter {
         out.unsigned(HISTORY_FIELD_NUMBER, history);
         out.flag(AFTER_GAP_FIELD_NUMBER, afterGap);
         long ordinal = Ordinals.of(partition, transaction, event.place());
-        out.number(ORDINAL_FIELD_NUMBER, ordinal);
-        out.number(
+        out.highNumber(ORDINAL_FIELD_NUMBER, ordinal);
+        out.highNumber(
                 COMMIT_MICROS_FIELD_NUMBER,
                 transaction.commitTime() == 0 ? 0 : Ordinals.toMicros(ordinal));
         out.end(begun, guess);
