@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// The parts of a transaction are close together in the cluster order, so few events wait, however
-/// long the replay is. Each instance serves one subscription.
+/// long the replay is. Each instance serves one subscription. Store only the checkpoints of the
+/// [Handler]: those of the subscription lie beyond the events that wait.
 public final class WholeTransactions implements EventHandler {
     private static final String SEPARATOR = ";";
 
@@ -38,6 +39,11 @@ public final class WholeTransactions implements EventHandler {
         ///
         /// @param checkpoint a position, and the events before it that are still held back
         default void onCheckpoint(String checkpoint) {}
+
+        /// Handles a notice of [EventHandler#onStalled].
+        ///
+        /// @param partitions the partitions for which an ordered subscription waits
+        default void onStalled(List<Integer> partitions) {}
 
         /// Handles the events of a transaction whose other events have not arrived within the
         /// [limits][WholeTransactions#limits]. Their partition may be unavailable, or they were
@@ -175,6 +181,11 @@ public final class WholeTransactions implements EventHandler {
     public void onCaughtUp(Position position) {
         isCaughtUp = true;
         onCheckpoint(position);
+    }
+
+    @Override
+    public void onStalled(List<Integer> partitions) {
+        handler.onStalled(partitions);
     }
 
     @Override

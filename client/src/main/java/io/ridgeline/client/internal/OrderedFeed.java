@@ -134,6 +134,7 @@ public final class OrderedFeed implements Feed, FeedPolicy {
     public boolean isFinal(Failure failure) {
         return !hasAnswered
                 && failure.code() == ErrorCode.NOT_REPLICA
+                && !failure.details().containsKey("unreachable")
                 && ++notReplicas >= NOT_REPLICA_MAX;
     }
 

@@ -44,6 +44,10 @@ final class MergedRead implements AutoCloseable {
     private final Map<Partition, PartitionCursor> cursors = new HashMap<>();
     private final MergeRange range;
 
+    /// The ends that a backward read has waited for. Another replica, which a node may fetch from
+    /// later, must not shorten them.
+    private final Map<Partition, ReadIndex.UpTo> closedEnds = new HashMap<>();
+
     private PartitionMerge merge;
 
     /// Whether [#merge] only waits for the closed times of a backward read.
@@ -159,9 +163,15 @@ final class MergedRead implements AutoCloseable {
 
         @Override
         public ReadIndex.UpTo end() {
-            return range.ordered()
-                    ? PartitionReceiver.super.end()
-                    : readIndexes.of(cursor.partition());
+            Partition partition = cursor.partition();
+            if (!range.ordered()) {
+                return readIndexes.of(partition);
+            }
+            ReadIndex.UpTo present = PartitionReceiver.super.end();
+            if (isClosing) {
+                closedEnds.put(partition, present);
+            }
+            return closedEnds.getOrDefault(partition, present);
         }
 
         @Override

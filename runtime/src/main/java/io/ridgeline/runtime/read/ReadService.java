@@ -118,8 +118,7 @@ public final class ReadService {
     /// {@return the scope of a call with these headers}
     public ReadScope scope(Metadata headers) {
         return headers.containsKey(LOCAL_ONLY)
-                        || !node.hasPartitions()
-                        || node.partitions().areAllHere()
+                        || (node.hasPartitions() && node.partitions().areAllHere())
                 ? here
                 : anywhere;
     }

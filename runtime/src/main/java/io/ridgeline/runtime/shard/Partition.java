@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A partition as seen by readers and routing. Its state is a volatile field that only the shard's
 /// thread writes (R-PE-3).
-public class Partition {
+public sealed class Partition {
     /// Receives a call after new events were confirmed.
     public interface Listener {
         /// Usually called on the shard's thread, so it must only schedule work.
@@ -86,11 +86,12 @@ public class Partition {
         this.replicas = List.of();
     }
 
-    /// Creates a view of a partition that takes its state and its events from elsewhere.
-    ///
-    /// @param parents the same views of its parents
-    protected Partition(Partition original, List<Partition> parents) {
-        this(parents, original.id, original.slots, original.loop);
+    /// A partition that takes its state and its events from elsewhere.
+    public abstract static non-sealed class View extends Partition {
+        /// Creates the view of a partition, with those of its parents.
+        protected View(Partition original, List<Partition> parents) {
+            super(parents, original.id, original.slots, original.loop);
+        }
     }
 
     /// {@return a child that has not begun} Called on the shard's thread.
@@ -183,6 +184,11 @@ public class Partition {
     /// {@return whether this node has a replica}
     public boolean isLocal() {
         return reader != null;
+    }
+
+    /// {@return whether each read of the log takes a round trip to another machine}
+    public boolean isLogRemote() {
+        return loop.isStorageRemote();
     }
 
     /// {@return the reader of the local log}

@@ -4,6 +4,7 @@ import io.ridgeline.spi.storage.EventStorage;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -32,7 +33,13 @@ public final class CeilingStore {
     /// Reads the ceiling of the earlier runs.
     public synchronized void load(EventStorage opened) {
         storage = opened;
-        saved = opened.read(NAME).map(value -> value.getLong(value.position())).orElse(0L);
+        Optional<ByteBuffer> stored = opened.read(NAME);
+        saved = stored.map(value -> value.getLong(value.position())).orElse(0L);
+        if (stored.isEmpty()) {
+            // A value that exists can be overwritten on a full disk, where backups must still work.
+            isSaving = true;
+            executor.execute(() -> save(opened, 0));
+        }
     }
 
     /// {@return the ceiling that is durable; 0 if there is none}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A partition as seen by a call that any replica may serve: the local one while there is one, and
 /// otherwise that of another node. Thread-safe.
-final class FetchedPartition extends Partition implements ReadIndexes.Elsewhere {
+final class FetchedPartition extends Partition.View implements ReadIndexes.Elsewhere {
     private final Partition local;
     private final Fetcher fetcher;
     private final LogReader remoteReader;
@@ -124,6 +124,11 @@ final class FetchedPartition extends Partition implements ReadIndexes.Elsewhere 
     @Override
     public boolean isLocal() {
         return servesReads();
+    }
+
+    @Override
+    public boolean isLogRemote() {
+        return isElsewhere() || local.isLogRemote();
     }
 
     @Override

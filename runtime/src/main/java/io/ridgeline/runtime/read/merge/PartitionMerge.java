@@ -27,6 +27,15 @@ import java.util.function.Function;
 public final class PartitionMerge implements AutoCloseable {
     private static final int BUFFER_BYTES = 4 << 20;
 
+    /// The size of all pages from local files. Larger ones make garbage collections slower, and
+    /// smaller ones need more lookups in the index.
+    private static final int LOCAL_BUFFER_BYTES = 1_280 << 10;
+
+    private static final int LOCAL_PAGE_BYTES_MIN = 32 << 10;
+
+    /// The pause after which pages are read again, since events may have been trimmed or skipped.
+    private static final long PAGES_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /// A takeover takes less, so only a partition without a quorum is reported.
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -50,6 +59,7 @@ public final class PartitionMerge implements AutoCloseable {
     private long awaited = -1;
 
     private long waitingSince;
+    private long steppedAt = System.nanoTime();
 
     /// @param followsChildren whether the merge goes on with children that are not selected
     /// @param receivers creates the receiver of a partition when its turn has come
@@ -78,10 +88,20 @@ public final class PartitionMerge implements AutoCloseable {
                         followsChildren,
                         new Sources(receivers),
                         BUFFER_BYTES,
-                        context.pageBytesMax());
+                        pageBytesMax(selected));
         if (range.last() != Long.MAX_VALUE) {
             merge.awaitClosing(range.last());
         }
+    }
+
+    private int pageBytesMax(Collection<Partition> selected) {
+        return selected.stream().anyMatch(Partition::isLogRemote)
+                ? context.pageBytesMax()
+                : Math.min(
+                        context.pageBytesMax(),
+                        Math.max(
+                                LOCAL_BUFFER_BYTES / Math.max(1, selected.size()),
+                                LOCAL_PAGE_BYTES_MIN));
     }
 
     private final class Sources implements MergeSources {
@@ -123,6 +143,11 @@ public final class PartitionMerge implements AutoCloseable {
     public LogMerge.Pause step() {
         ClosedTimeWaiters waiters = context.time().waiters();
         context.buffers().onResume(merge);
+        long now = System.nanoTime();
+        if (now - steppedAt > PAGES_NANOS || waitedNanos() > PAGES_NANOS) {
+            merge.evict();
+        }
+        steppedAt = now;
         findLatestPlace();
         LogMerge.Pause pause = merge.deliver();
         if (pause == LogMerge.Pause.WAITING && !isRegistered) {

@@ -1,8 +1,10 @@
 package io.ridgeline.runtime.read.position;
 
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
+import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
@@ -124,13 +126,27 @@ public final class LocalPartitions {
         if (!partition.hasBegun()) {
             throw new RefusedException(ReadRefusals.planned(partition.id()));
         } else if (!partition.servesReads()) {
-            throw new RefusedException(
+            Refusal refusal =
                     PartitionRefusals.notReplica(
-                            partition.id(), partition.replicas(), context.addresses()));
+                            partition.id(), partition.replicas(), context.addresses());
+            throw new RefusedException(
+                    replicas.equals(Replicas.HERE) || hasOldLogs()
+                            ? refusal
+                            : refusal.with("unreachable", true));
         } else if (partition.published().isRestoring()) {
             throw new RefusedException(ReadRefusals.restoring(partition.id()));
         }
         return partition;
+    }
+
+    /// {@return whether other nodes may run a release that does not answer fetches}
+    private boolean hasOldLogs() {
+        return table().all().stream()
+                .map(Partition::published)
+                .anyMatch(state ->
+                        state.end() == null
+                                && state.logVersion() > 0
+                                && state.logVersion() < Protocol.COMMIT_TIMES);
     }
 
     /// {@return the last sequence of a parent, whose end this node must know}

@@ -109,9 +109,17 @@ public final class ReadIndexes {
             Partition partition, Level level, long deadlineNanos, Consumer<ReadIndex> reply) {
         ReadIndex fetched =
                 partition instanceof Elsewhere other ? other.readIndex(level, deadlineNanos) : null;
-        if (fetched != null) {
+        if (fetched == null) {
+            requestHere(partition, level, deadlineNanos, reply);
+        } else {
             reply.accept(fetched);
-        } else if (level instanceof Level.Session session && !stopping) {
+        }
+    }
+
+    /// Does not block, so a shard's thread may call it.
+    private void requestHere(
+            Partition partition, Level level, long deadlineNanos, Consumer<ReadIndex> reply) {
+        if (level instanceof Level.Session session && !stopping) {
             requestSession(partition, session, deadlineNanos, reply);
         } else if (level instanceof Level.Linearizable && !stopping) {
             new LinearizableRequest(partition, level, deadlineNanos).run(reply);
@@ -135,7 +143,7 @@ public final class ReadIndexes {
                 hasTimeLeft ? waitsUntil : deadlineNanos,
                 result -> {
                     if (hasTimeLeft && result instanceof ReadIndexResult.TimedOut) {
-                        request(
+                        requestHere(
                                 partition,
                                 new Level.Linearizable(),
                                 deadlineNanos,
