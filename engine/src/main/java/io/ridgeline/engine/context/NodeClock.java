@@ -1,7 +1,6 @@
 package io.ridgeline.engine.context;
 
 import io.ridgeline.spi.NodeId;
-import io.ridgeline.spi.event.Ordinals;
 
 /// The clock from which all shards of a node take commit times. Its readings are [Ordinals], and
 /// never fall. [HybridClock] has the rules; the runtime shares one between threads.
