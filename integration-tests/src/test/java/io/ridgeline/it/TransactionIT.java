@@ -282,6 +282,9 @@ class TransactionIT {
             JsonNode result = cli.json("restore", "cut", "--to-time", time);
 
             assertThat(result.get("incompleteTransactions")).isEmpty();
+            assertThat(cli.json("restore", "cut", "--to-time", time).get("copiedEvents").asLong())
+                    .as("a repeat")
+                    .isZero();
             assertThat(Position.parse(result.get("position").asText()).partitions())
                     .containsEntry(0, new Position.Place(0, written.get(0).firstSequence() - 1));
             assertThat(again.appendAcross(parts).send().parts())

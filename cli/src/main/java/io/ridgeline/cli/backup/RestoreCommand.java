@@ -75,7 +75,7 @@ public final class RestoreCommand extends BackupSubcommand {
         CommandTally tally;
         try (RidgelineClient client = server.connectPatiently(terminal())) {
             // An unfit cluster is refused before all files are read.
-            new Restorer(client, folder, plan).checkPartitions();
+            new Restorer(client, folder, plan).check();
             progress.next("events checked");
             RestoreGaps gaps = RestoreGaps.find(folder, plan, progress::add);
             Map<TransactionTag, List<String>> open = gaps.cutTransactions();
@@ -83,12 +83,11 @@ public final class RestoreCommand extends BackupSubcommand {
             plan = position == null ? plan.completing(open) : plan;
             open.keySet().removeAll(plan.completions().completed());
             cut = new IncompleteTransactions(open);
-            Restorer restorer = new Restorer(client, folder, plan);
-            restorer.check();
+
             tally = tally(chain, plan, gaps, cut);
             if (!dryRun) {
                 progress.printing(() -> consent.require(tally, terminal()));
-                restorer.restore(counter(progress));
+                new Restorer(client, folder, plan).restore(counter(progress));
             }
         }
         progress.close();

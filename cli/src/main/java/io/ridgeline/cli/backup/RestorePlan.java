@@ -50,8 +50,9 @@ public final class RestorePlan {
         this.backup = backup;
         this.lastSequences = consistent(backup, wanted);
         // A position identifies all events before it, so the same command resumes the restore.
-        String name = position() + (completions.events() == 0 ? "" : "+" + completions.events());
-        id = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
+        id =
+                UUID.nameUUIDFromBytes(position().toString().getBytes(StandardCharsets.UTF_8))
+                        .toString();
     }
 
     /// {@return the same plan, with the late parts of the transactions that it cuts}

@@ -42,8 +42,8 @@ public final class Restorer {
         this.replay = new LineageReplay(client.operations(), lineage);
     }
 
-    /// {@return the partitions of the cluster, if they fit the backup} Changes nothing.
-    Lineage checkPartitions() {
+    /// Checks the cluster. Changes nothing.
+    public void check() {
         Lineage found = client.lineage();
         int founding = lineage.founding().size();
         if (found.founding().size() != founding) {
@@ -53,13 +53,8 @@ public final class Restorer {
                             .formatted(founding, found.founding().size(), founding));
         }
         replay.check();
-        return found;
-    }
-
-    /// Checks the partitions, and that each accepts the restore. Changes nothing.
-    public void check() {
         PartitionTasks.run(
-                checkPartitions().partitions(),
+                found.partitions(),
                 each ->
                         cluster.beginRestore(
                                 plan.request(each).toBuilder().setDryRun(true).build()));
@@ -106,6 +101,10 @@ public final class Restorer {
 
     /// The cluster ignores those that an interrupted restore has appended.
     private void appendLateParts(int partition, LongConsumer progress) {
+        if (next.getOrDefault(partition, 0L)
+                > plan.lastSequence(partition) + plan.completions().events(partition)) {
+            return;
+        }
         for (ByteString payload :
                 plan.completions().payloads(partition, plan.lastSequence(partition))) {
             cluster.restore(

@@ -121,7 +121,8 @@ class RestoreGapsTest {
         assertThat(completed.request(0).getLastSequence()).isEqualTo(5);
         assertThat(completed.request(0).getAncestors(0).getLastSequence()).isEqualTo(4);
         assertThat(completed.request(0).getRestoreId())
-                .isNotEqualTo(plan.request(0).getRestoreId());
+                .as("the id that the cluster was checked for")
+                .isEqualTo(plan.request(0).getRestoreId());
         assertThat(completed.completions().payloads(0, 1))
                 .map(payload -> Transaction.parse(payload.asReadOnlyByteBuffer()))
                 .extracting(Transaction::partitionKey, Transaction::firstSequence)
