@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("ci")
 class ChaosIT {
     @Test
+    @Tag("long")
     void threeNodesKeepTheirPromisesDespiteFaults() throws Exception {
         run("three", 3, TestEnvironment.setting("it.chaos.seconds", 30), false);
     }
@@ -48,6 +49,7 @@ class ChaosIT {
     }
 
     @Test
+    @Tag("long")
     void fiveNodesKeepTheirPromisesWhileNodesJoinAndLeave() throws Exception {
         run(
                 "layout",

@@ -103,6 +103,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("long")
     void nothingAcknowledgedIsLostWhenTheCoordinatorIsKilled() {
         try (LocalCluster cluster = threeNodes("kill").start()) {
             cluster.logOnFailure(() -> {
@@ -148,6 +149,7 @@ class ClusterIT {
 
     /// Each client begins at another node, and only one of them coordinates the partition.
     @Test
+    @Tag("long")
     void aClientNeverConflictsWithItsOwnAppends() {
         try (LocalCluster cluster = threeNodes("own-writes").start()) {
             cluster.logOnFailure(() -> {
@@ -237,6 +239,7 @@ class ClusterIT {
 
     /// The other nodes remember the start time of its last process, and refuse older ones.
     @Test
+    @Tag("long")
     void aNodeWhoseClockWasAheadIsRebuiltOnAnEmptyDisk() {
         assumeTrue(LocalCluster.canShiftClocks(), "libfaketime is not installed");
         try (LocalCluster cluster = threeNodes("ahead").start()) {
@@ -258,6 +261,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("long")
     void aRollingRestartUnderLoadCausesNoClientErrors() {
         try (LocalCluster cluster = threeNodes("rolling").start()) {
             cluster.logOnFailure(() -> {

@@ -249,6 +249,7 @@ class ClusterPortIT {
     }
 
     @Test
+    @Tag("long")
     void silentConnectionsAreLimitedAndClosedAndKeepNoNodeOut() {
         cluster.logOnFailure(() -> {
             List<Socket> silent = new ArrayList<>();

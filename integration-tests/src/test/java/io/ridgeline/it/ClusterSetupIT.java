@@ -196,7 +196,7 @@ class ClusterSetupIT {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("long")
     @Order(2)
     void changesOfUsersReachANodeThatReturnsLater() {
         String leaver = command("user", "add", "leaver", "--role", "reader").out().strip();
@@ -279,7 +279,7 @@ class ClusterSetupIT {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("long")
     void withoutAMajorityUsersCanBeRemovedButNotAdded() {
         String token = command("user", "add", "thief").out().strip();
         kill(2);
@@ -309,7 +309,7 @@ class ClusterSetupIT {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("long")
     @Order(Integer.MAX_VALUE)
     void aFurtherNodeAndNewCertificatesTakeOneCommandEach() throws IOException {
         String token = command("user", "add", "early").out().strip();

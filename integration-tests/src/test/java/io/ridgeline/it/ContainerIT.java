@@ -151,6 +151,7 @@ class ContainerIT {
 
     @Test
     @Order(Integer.MAX_VALUE)
+    @Tag("long")
     void theSecondFileAddsEncryption() throws IOException {
         String text = Files.readString(TestEnvironment.root().resolve("deploy/compose.tls.yaml"));
         Files.writeString(

@@ -111,7 +111,7 @@ class FrozenNodeIT {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("long")
     void callsSucceedWhileEachNodeInTurnIsFrozen() {
         cluster.logOnFailure(() -> cluster.numbers().forEach(FrozenNodeIT::freeze));
     }

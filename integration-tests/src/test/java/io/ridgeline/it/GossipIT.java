@@ -70,7 +70,7 @@ class GossipIT {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("long")
     void aNodeThatLostItsDataRejoinsAsAFounder() {
         try (LocalCluster cluster = threeNodes("wiped")) {
             String allowed = cluster.identities();
@@ -92,7 +92,7 @@ class GossipIT {
 
     /// Kubernetes would otherwise evict a second node.
     @Test
-    @Tag("ci")
+    @Tag("long")
     void aNodeThatLostItsIdentityIsNotReady() throws IOException {
         Path folder = TestEnvironment.folder(GossipIT.class, "identity");
         try (LocalCluster cluster = LocalCluster.gossiping(folder, 3)) {
@@ -125,7 +125,7 @@ class GossipIT {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("long")
     void aNodeThatJoinsLaterForwardsWrites() {
         Path folder = TestEnvironment.folder(GossipIT.class, "later");
         try (LocalCluster cluster = LocalCluster.gossiping(folder, 3)) {

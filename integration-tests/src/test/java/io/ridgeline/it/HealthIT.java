@@ -76,9 +76,10 @@ class HealthIT {
         Path folder = TestEnvironment.folder(HealthIT.class, "failing");
         try (Node failing = Node.on(folder.resolve("data")).start()) {
             well(failing).statusCode(200).body("status", equalTo("UP"));
-            // The first event writes a new file for the format, whose failure counts as a full disk.
-failing.events().append(Requests.append(Requests.event("kept", "Seen", "{}")));
-String pid = Long.toString(failing.process().pid());
+            // The first event writes a new file for the format, whose failure counts as a full
+            // disk.
+            failing.events().append(Requests.append(Requests.event("kept", "Seen", "{}")));
+            String pid = Long.toString(failing.process().pid());
             assertThat(Command.of(folder, "prlimit", "--pid", pid, "--fsize=0").run().exit())
                     .isZero();
             assertThatThrownBy(() ->

@@ -196,7 +196,7 @@ class OperationsIT {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("long")
     void aDrainedReplicaStaysOutOfServiceUntilItIsReturned() {
         underLoad(() -> {
             int drained = cluster.coordinatorOf(2);
@@ -261,7 +261,7 @@ class OperationsIT {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("long")
     void aRebuildSurvivesTheLossOfTheCoordinatorAndSyncLiftsItsRateLimit() {
         underLoad(() -> {
             int partition = 0;

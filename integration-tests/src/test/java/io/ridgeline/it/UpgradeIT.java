@@ -115,6 +115,7 @@ class UpgradeIT {
     }
 
     @Test
+    @Tag("long")
     void usersChangeOnlyOnceNoNodeWouldMissItAndTheWayBackStaysOpen() {
         Path previous = TestEnvironment.previousReleaseOrSkip();
         Path folder = TestEnvironment.folder(UpgradeIT.class, "users");
