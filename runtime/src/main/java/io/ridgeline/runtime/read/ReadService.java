@@ -117,8 +117,11 @@ public final class ReadService {
 
     /// {@return the scope of a call with these headers}
     public ReadScope scope(Metadata headers) {
-        return headers.containsKey(LOCAL_ONLY)
-                        || (node.hasPartitions() && node.partitions().areAllHere())
+        return scope(headers.containsKey(LOCAL_ONLY));
+    }
+
+    private ReadScope scope(boolean isLocalOnly) {
+        return isLocalOnly || (node.hasPartitions() && node.partitions().areAllHere())
                 ? here
                 : anywhere;
     }
@@ -183,14 +186,17 @@ public final class ReadService {
 
     /// {@return the listener for a `ShortReads` call}
     public ServerCall.Listener<byte[]> shortReads(
-            ServerCall<byte[], EncodedMessage> call, ReadScope scope) {
+            ServerCall<byte[], EncodedMessage> call, Metadata headers) {
         CallAccess access = CallAccess.current();
-        return new ShortReadsCall(
-                        call,
-                        scope.equals(here) ? shortReadThreads : fetchingThreads,
-                        unreadResponses,
-                        (read, wake) -> reading(read, scope, access, wake))
+        boolean isLocalOnly = headers.containsKey(LOCAL_ONLY);
+        return new ShortReadsCall(call, unreadResponses, () -> mode(scope(isLocalOnly), access))
                 .start();
+    }
+
+    private ShortReadsCall.Mode mode(ReadScope scope, CallAccess access) {
+        return new ShortReadsCall.Mode(
+                scope.equals(here) ? shortReadThreads : fetchingThreads,
+                (read, wake) -> reading(read, scope, access, wake));
     }
 
     private Reading reading(ShortRead read, ReadScope scope, CallAccess access, Runnable wake) {

@@ -23,6 +23,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A `ShortReads` call: a queue of reads, served as fast as the client takes their results.
@@ -68,11 +69,19 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
             InlineReadPolicy policy,
             LongSupplier nanoTime) {}
 
+    /// The way to serve reads, which depends on the partitions that the node has.
+    ///
+    /// @param readings creates the reading for a request, with the action that continues it after a
+    ///   wait
+    record Mode(Threads threads, BiFunction<ShortRead, Runnable, Reading> readings) {}
+
     private final ServerCall<byte[], EncodedMessage> call;
-    private final Threads threads;
-    private final BiFunction<ShortRead, Runnable, Reading> readings;
+    private final Supplier<Mode> modes;
     private final UnreadResponse unread;
     private final @Nullable TrackedCall tracked = TrackedCall.current();
+
+    /// The threads for the latest request.
+    private volatile Threads threads;
 
     /// The reads that can run, oldest first.
     private final Deque<Task> runnable = new ArrayDeque<>();
@@ -90,16 +99,14 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
     private boolean halfClosed;
     private boolean closed;
 
-    /// @param readings creates the reading for a request, with the action that continues it after a
-    ///   wait
+    /// @param modes asked for each request, because partitions can move during the call
     ShortReadsCall(
             ServerCall<byte[], EncodedMessage> call,
-            Threads threads,
             UnreadResponses unreadResponses,
-            BiFunction<ShortRead, Runnable, Reading> readings) {
+            Supplier<Mode> modes) {
         this.call = call;
-        this.threads = threads;
-        this.readings = readings;
+        this.modes = modes;
+        threads = modes.get().threads();
         // The waking thread may hold the lock of another call.
         unread = unreadResponses.forCurrentCall(this::startWorkersLater);
     }
@@ -116,7 +123,7 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
     @Override
     public void onMessage(byte[] message) {
         try {
-            enqueue(parse(message));
+            enqueue(parse(message), modes.get());
         } catch (RefusedException e) {
             refuse(e.refusal());
         }
@@ -144,12 +151,13 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
         return reads;
     }
 
-    private synchronized void enqueue(List<ShortRead> reads) {
+    private synchronized void enqueue(List<ShortRead> reads, Mode mode) {
         if (closed) {
             return;
         }
+        threads = mode.threads();
         for (ShortRead read : reads) {
-            Task task = new Task(read);
+            Task task = new Task(read, mode);
             runnable.add(task);
             unansweredBytes += task.bytes;
         }
@@ -341,8 +349,8 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
         /// Whether it was woken while it was still running.
         private boolean isWoken;
 
-        Task(ShortRead request) {
-            reading = new ShortReading(request, readings.apply(request, this::wake));
+        Task(ShortRead request, Mode mode) {
+            reading = new ShortReading(request, mode.readings().apply(request, this::wake));
             bytes = READ_BYTES + request.getSerializedSize();
         }
 

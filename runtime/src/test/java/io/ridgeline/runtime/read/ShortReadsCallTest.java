@@ -76,14 +76,13 @@ class ShortReadsCallTest {
             };
 
     // Time stands still, so that no read counts as slow.
+    private ShortReadsCall.Mode mode =
+            new ShortReadsCall.Mode(
+                    new ShortReadsCall.Threads(pool::add, 2, () -> isStorageLocal, policy, () -> 0),
+                    this::reading);
+
     private final ShortReadsCall reads =
-            new ShortReadsCall(
-                            call,
-                            new ShortReadsCall.Threads(
-                                    pool::add, 2, () -> isStorageLocal, policy, () -> 0),
-                            unreadResponses,
-                            this::reading)
-                    .start();
+            new ShortReadsCall(call, unreadResponses, () -> mode).start();
 
     private Reading reading(ShortRead read, Runnable wake) {
         Deque<String> steps =
@@ -174,6 +173,31 @@ class ShortReadsCallTest {
         assertThat(results())
                 .noneMatch(ShortReadResult::getIncomplete)
                 .allMatch(each -> each.getEvents().hasPosition());
+        assertThat(pool).isEmpty();
+    }
+
+    @Test
+    void eachRequestIsServedInTheModeOfItsTime() {
+        ShortReadsCall.Mode local = mode;
+        Deque<Runnable> fetchPool = new ArrayDeque<>();
+        List<Long> fetched = new ArrayList<>();
+        send("1");
+
+        mode =
+                new ShortReadsCall.Mode(
+                        new ShortReadsCall.Threads(fetchPool::add, 2, () -> false, policy, () -> 0),
+                        (read, wake) -> {
+                            fetched.add(read.getId());
+                            return reading(read, wake);
+                        });
+        send("1");
+        assertThat(answeredIds()).containsExactly(List.of(1L));
+        fetchPool.remove().run();
+
+        mode = local;
+        send("1");
+        assertThat(answeredIds()).containsExactly(List.of(1L), List.of(2L), List.of(3L));
+        assertThat(fetched).containsExactly(2L);
         assertThat(pool).isEmpty();
     }
 

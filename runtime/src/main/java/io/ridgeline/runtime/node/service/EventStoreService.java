@@ -87,9 +87,7 @@ public final class EventStoreService implements BindableService {
         definition.bind(
                 EventStoreGrpc.getGetEventMethod(),
                 read(GetEventRequest.parser(), reads::getEvent));
-        definition.bind(
-                EventStoreGrpc.getShortReadsMethod(),
-                (call, headers) -> reads.shortReads(call, reads.scope(headers)));
+        definition.bind(EventStoreGrpc.getShortReadsMethod(), reads::shortReads);
         definition.bind(
                 EventStoreGrpc.getSubscribeMethod(),
                 read(
