@@ -6,15 +6,23 @@ import static io.ridgeline.simulation.scenario.ScenarioDriver.require;
 
 import io.ridgeline.engine.message.FromCoordinator.HorizonRequest;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
+import io.ridgeline.engine.message.NodeMessage;
+import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.state.ClosedTime;
+import io.ridgeline.engine.transaction.TransactionResult;
+import io.ridgeline.simulation.checker.CheckedTransaction;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.cluster.SimCluster;
 import io.ridgeline.simulation.cluster.SimNode;
+import io.ridgeline.simulation.cluster.SimTransactions;
 import io.ridgeline.simulation.plan.SyncMode;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Ordinals;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// Scenarios with commit times and closed times. At first, A coordinates all partitions.
@@ -67,6 +75,11 @@ final class OrderScenarios {
                         List.of("ANSWER_RAISES_CLOCK"),
                         new Scenario.Setup(3, 0, SyncMode.BLOCKING, false, 2),
                         driver -> new OrderScenarios(driver).answeredCause()),
+                new Scenario(
+                        "O2: a transaction is decided by a node whose clock is behind a prepared key",
+                        List.of("PREPARED_CARRIES_TIME", "PREPARED_RAISES_CLOCK"),
+                        new Scenario.Setup(3, 0, SyncMode.BLOCKING, false, 2),
+                        driver -> new OrderScenarios(driver).preparedCause()),
                 scenario(
                         "O3: a reader's clock is ahead of the coordinator's",
                         OrderScenarios::fastReader,
@@ -169,6 +182,27 @@ final class OrderScenarios {
         a.pushClock(MINUTE_MILLIS);
         append(b, PARTITION);
         append(b, SECOND);
+    }
+
+    /// B drives and decides the transaction. Only the answer to the prepare tells it the time of
+    /// the key's last event. A cut between the decision and that event could not complete the
+    /// transaction.
+    private void preparedCause() {
+        driver.forceTakeover(b, SECOND);
+        driver.run(0.2);
+        driver.hold(a, b, ReplicateWrite.class, 200 * MILLI);
+        driver.hold(null, b, NodeMessage.Clocks.class, 200 * MILLI);
+        a.pushClock(MINUTE_MILLIS);
+        Operation earlier = driver.operation(TransactionScenarios.X);
+        driver.append(a, earlier);
+        driver.await("acknowledgement", 10, earlier::isAcknowledged);
+        long earlierTime = a.clock().latest();
+        long decided =
+                Objects.requireNonNull(commitAcrossKeys(b).get(TransactionScenarios.Y)).lastTime();
+        require(
+                decided > earlierTime,
+                "a decision follows the earlier events of all its keys",
+                decided + " is not after " + earlierTime);
     }
 
     private void fastReader() {
@@ -303,6 +337,30 @@ final class OrderScenarios {
         driver.start(b);
         driver.start(c);
         append(driver.awaitCoordinator(), PARTITION);
+    }
+
+    /// {@return the results of a transaction over the keys X and Y, of which Y decides}
+    private Map<String, AppendResult.Appended> commitAcrossKeys(SimNode node) {
+        SimTransactions transactions = cluster.transactions();
+        CheckedTransaction transaction =
+                transactions.create(
+                        List.of(
+                                transactions.part(TransactionScenarios.X, true),
+                                transactions.part(TransactionScenarios.Y, true)));
+        Map<String, AppendResult.Appended> results = new TreeMap<>();
+        transactions.start(
+                node,
+                transaction,
+                5_000 * MILLI,
+                result -> {
+                    if (result
+                            instanceof
+                            TransactionResult.Committed(Map<String, AppendResult.Appended> byKey)) {
+                        results.putAll(byKey);
+                    }
+                });
+        driver.await("the commit", 10, () -> !results.isEmpty());
+        return results;
     }
 
     private void takeOverAndAppend(SimNode node) {

@@ -37,8 +37,8 @@ import java.util.stream.Stream;
 final class TransactionScenarios {
     private static final long STEP_NANOS = 200_000_000;
     private static final long REQUEST_NANOS = 5_000_000_000L;
-    private static final String X = "0-x";
-    private static final String Y =
+    static final String X = "0-x";
+    static final String Y =
             IntStream.range(0, Slots.COUNT)
                     .mapToObj(i -> "1-y" + i)
                     .filter(key -> Slots.slotOf(key) > Slots.slotOf(X))
