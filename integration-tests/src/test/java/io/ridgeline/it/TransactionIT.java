@@ -34,10 +34,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -292,6 +298,77 @@ class TransactionIT {
                     .containsExactly(
                             tuple(true, written.get(0).lastOrdinal()), tuple(true, decided));
             assertThat(again.append(x).event("Later", "{}").send().lastVersion()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    void aBackupThatCutsTransactionsSavesTheirLateParts() {
+        Map<String, String> pairs = new HashMap<>();
+        for (int i = 0; i < 8; i++) {
+            pairs.put(keyIn(0), keyIn(1));
+        }
+        long lead = leadOfDecisions(client.end(Source.all()));
+        AtomicBoolean isEnding = new AtomicBoolean();
+        List<CompletableFuture<?>> writers = new ArrayList<>();
+        JsonNode backup;
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            pairs.forEach((prepared, deciding) ->
+                    writers.add(
+                            CompletableFuture.runAsync(
+                                    () -> {
+                                        while (!isEnding.get()) {
+                                            client.appendAcross(write(prepared), write(deciding))
+                                                    .send();
+                                        }
+                                    },
+                                    threads)));
+            try {
+                Cli cli = new Cli(folder, cluster.node(1).port());
+                backup =
+                        Awaitility.await("a cut between a decision and its other part")
+                                .atMost(PATIENCE.multipliedBy(3))
+                                .until(
+                                        () -> cli.json("backup", "create", "busy"),
+                                        each ->
+                                                leadOfDecisions(
+                                                                Position.parse(
+                                                                        each.get("position")
+                                                                                .asText()))
+                                                        > lead);
+            } finally {
+                isEnding.set(true);
+            }
+        }
+        writers.forEach(CompletableFuture::join);
+        assertThat(folder.resolve("busy/backup-%06d".formatted(backup.get("backup").asInt())))
+                .isDirectoryContaining("glob:**/p0-*.parts");
+
+        try (LocalCluster restored = cluster("whole", 1);
+                RidgelineClient again = connect(restored)) {
+            JsonNode result = new Cli(folder, restored.node(1).port()).json("restore", "busy");
+
+            assertThat(result.get("incompleteTransactions")).isEmpty();
+            assertThat(leadOfDecisions(again.end(Source.all()))).isEqualTo(lead);
+            pairs.forEach((prepared, deciding) -> {
+                List<Long> parts = ordinals(again, prepared);
+                assertThat(parts)
+                        .hasSameSizeAs(ordinals(again, deciding))
+                        .isEqualTo(ordinals(client, prepared).subList(0, parts.size()));
+            });
+        }
+    }
+
+    /// {@return how many more events the second partition has than the first one}
+    private static long leadOfDecisions(Position position) {
+        Map<Integer, Position.Place> places = position.partitions();
+        return Objects.requireNonNull(places.get(1)).sequence()
+                - Objects.requireNonNull(places.get(0)).sequence();
+    }
+
+    private static List<Long> ordinals(RidgelineClient from, String stream) {
+        try (Stream<RecordedEvent> events = from.read(Source.stream(stream)).stream()) {
+            return events.map(RecordedEvent::ordinal).toList();
         }
     }
 
