@@ -130,10 +130,7 @@ public final class Read {
     }
 
     private Read startAt(Function<Boolean, OrderStart> start) {
-        if (!(source instanceof Source.Everything)) {
-            throw new IllegalStateException(
-                    "only Source.all() starts at a checkpoint, an ordinal or a time: use from() or after()");
-        }
+        OrderedPlace.requireAll(source);
         orderStart = start;
         after = null;
         return this;

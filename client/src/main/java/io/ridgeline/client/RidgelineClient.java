@@ -81,7 +81,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// In the [cluster order][Read#ordered], its appends follow all events that it has written or read
-/// before, whatever the clocks of the nodes say.
+/// before, even if the clocks of the nodes differ.
 ///
 /// The client belongs to the cluster of the first server that answers, and never writes to another
 /// one. It ignores addresses that turn out to lead elsewhere. If none is left, calls fail with

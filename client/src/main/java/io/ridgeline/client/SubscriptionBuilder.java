@@ -121,10 +121,7 @@ public final class SubscriptionBuilder {
     }
 
     private SubscriptionBuilder startAt(OrderStart start) {
-        if (!(source instanceof Source.Everything)) {
-            throw new IllegalStateException(
-                    "only Source.all() starts at a checkpoint, an ordinal or a time: use from() or after()");
-        }
+        OrderedPlace.requireAll(source);
         orderStart = start;
         after = null;
         atEnd = false;

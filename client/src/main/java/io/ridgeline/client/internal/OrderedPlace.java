@@ -1,6 +1,7 @@
 package io.ridgeline.client.internal;
 
 import io.ridgeline.api.v1.OrderStart;
+import io.ridgeline.client.Source;
 import java.time.Instant;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -48,6 +49,14 @@ public final class OrderedPlace {
         return backward || ordinal != 0
                 ? start.setOrdinal(backward ? ordinal + 1 : ordinal - 1).build()
                 : start.build();
+    }
+
+    /// Throws [IllegalStateException] unless the source can start at a place in the cluster order.
+    public static void requireAll(Source source) {
+        if (!(source instanceof Source.Everything)) {
+            throw new IllegalStateException(
+                    "only Source.all() starts at a checkpoint, an ordinal or a time: use from() or after()");
+        }
     }
 
     public static OrderStart atOrdinal(long ordinal) {

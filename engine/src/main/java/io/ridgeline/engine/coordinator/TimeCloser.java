@@ -56,7 +56,7 @@ public final class TimeCloser {
         context.touch();
     }
 
-    /// Closes what the horizon allows, and announces what is confirmed.
+    /// Closes times up to the horizon, and announces the latest one whose position is confirmed.
     public void endTurn() {
         if (waiting.isEmpty()) {
             return;

@@ -1,9 +1,11 @@
 package io.ridgeline.engine.state;
 
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.storage.LogPosition;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a partition on this node, for readers.
@@ -41,6 +43,21 @@ public record PartitionView(
     /// {@return whether a restore has begun, and is not known to be finished}
     public boolean isRestoring() {
         return origin != null && !origin.finished();
+    }
+
+    /// {@return whether the partition is open, and its log is known to be too old for commit times}
+    public boolean lacksCommitTimes() {
+        return end == null && logVersion > 0 && logVersion < Protocol.COMMIT_TIMES;
+    }
+
+    /// {@return the last sequence up to which positions of a cluster from which this one was
+    /// restored are valid here; −1 for none}
+    public long lastRestoredSequence(UUID original, int originalHistory) {
+        return origin == null
+                ? -1
+                : Math.min(
+                        origin.lastSharedSequence(original, originalHistory),
+                        lastSharedSequence(0));
     }
 
     /// {@return the last sequence up to which positions of a history are valid here; −1 for none}

@@ -4,7 +4,6 @@ import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.runtime.call.StreamingCall.Step;
-import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
 import io.ridgeline.runtime.read.merge.MergeStart;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
@@ -14,17 +13,15 @@ import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.PartitionId;
-import io.ridgeline.spi.event.Events;
-import io.ridgeline.spi.event.Transaction;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A read of existing events. It ends at the last event that was confirmed when it began.
 final class EventsReading implements Reading {
-    private static final int READ_RESPONSE_EVENTS = 1;
 
     private final Supplier<ReadPlan> planner;
     private final ReadContext context;
@@ -45,8 +42,8 @@ final class EventsReading implements Reading {
     /// The last cursor that was used.
     private @Nullable PartitionCursor cursor;
 
-    /// The number of events that the limit still allows.
-    private long left;
+    /// Null before the first step.
+    private @Nullable LimitedWriter writer;
 
     /// @param planner makes a plan with the partitions that exist at that time
     EventsReading(ReadIndexes readIndexes, Supplier<ReadPlan> planner, ReadContext context) {
@@ -58,7 +55,7 @@ final class EventsReading implements Reading {
 
     private ReadPlan start(ReadPlan newPlan) {
         long deadlineNanos = context.deadlineNanos();
-        left = newPlan.limit();
+        writer = new LimitedWriter(newPlan, context.access());
         for (ReadPlan.Part part : newPlan.parts()) {
             Partition partition = part.partition();
             if (newPlan.latest()) {
@@ -90,9 +87,10 @@ final class EventsReading implements Reading {
         if (merged != null) {
             return merged.step(output);
         }
-        while (!active.isEmpty() && left > 0) {
+        LimitedWriter events = Objects.requireNonNull(writer);
+        while (!active.isEmpty() && !events.isAtLimit()) {
             ReadPlan.Part part = active.remove();
-            if (readPage(reading, part, output)) {
+            if (readPage(part, events, output)) {
                 active.add(part);
                 return Step.MORE;
             } else if (!part.following().isEmpty()) {
@@ -156,7 +154,7 @@ final class EventsReading implements Reading {
     }
 
     /// {@return whether anything was left to read}
-    private boolean readPage(ReadPlan reading, ReadPlan.Part part, ReadOutput output) {
+    private boolean readPage(ReadPlan.Part part, LimitedWriter events, ReadOutput output) {
         PartitionCursor current = part.cursor();
         cursor = current;
         ReadIndex.UpTo end =
@@ -168,34 +166,13 @@ final class EventsReading implements Reading {
                         end,
                         output.pageBytes(),
                         (_, transaction, event) ->
-                                accept(current, reading.filter(), transaction, event, output));
+                                output.reserve(event)
+                                        && events.write(current, transaction, event, output));
         if (!any && !part.following().isEmpty()) {
             // A log that was just deleted for a rebuild seems empty, and the read must not go on
             // without it.
             CallReadIndexes.readable(current.partition());
         }
         return any;
-    }
-
-    private boolean accept(
-            PartitionCursor cursor,
-            EventFilter filter,
-            Transaction transaction,
-            Events event,
-            ReadOutput output) {
-        if (!output.reserve(event)) {
-            return false;
-        }
-        if (cursor.writer()
-                .write(
-                        output.response(),
-                        READ_RESPONSE_EVENTS,
-                        context.access(),
-                        filter,
-                        transaction,
-                        event)) {
-            left--;
-        }
-        return output.onWritten() && left > 0;
     }
 }

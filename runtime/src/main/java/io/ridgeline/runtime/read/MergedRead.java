@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 /// An ordered read ends at the time at which it began. If it goes backward, it first waits until
 /// all partitions have closed that time.
 final class MergedRead implements AutoCloseable {
-    private static final int READ_RESPONSE_EVENTS = 1;
 
     private final MergeContext merges;
     private final ReadPlan plan;
@@ -43,6 +42,7 @@ final class MergedRead implements AutoCloseable {
     private final long patienceNanos;
     private final Map<Partition, PartitionCursor> cursors = new HashMap<>();
     private final MergeRange range;
+    private final LimitedWriter writer;
 
     /// The ends that a backward read has waited for. Another replica, which a node may fetch from
     /// later, must not shorten them.
@@ -55,9 +55,6 @@ final class MergedRead implements AutoCloseable {
 
     private boolean hasAnswered;
 
-    /// The number of events that the limit still allows.
-    private long left;
-
     /// The output of the current step.
     private @Nullable ReadOutput output;
 
@@ -69,7 +66,7 @@ final class MergedRead implements AutoCloseable {
         this.context = context;
         // The caller should learn the reason before it gives up.
         patienceNanos = (context.deadlineNanos() - System.nanoTime()) / 10 * 9;
-        left = plan.limit();
+        writer = new LimitedWriter(plan, context.access());
         plan.parts().forEach(part -> cursors.put(part.partition(), part.cursor()));
         range =
                 start.range().ordered()
@@ -112,7 +109,8 @@ final class MergedRead implements AutoCloseable {
             hasAnswered = true;
             current.send(ReadResponse.getDefaultInstance());
         }
-        LogMerge.Pause pause = left == 0 && !isClosing ? LogMerge.Pause.DRAINED : merge.step();
+        LogMerge.Pause pause =
+                writer.isAtLimit() && !isClosing ? LogMerge.Pause.DRAINED : merge.step();
         if (pause == LogMerge.Pause.WAITING) {
             List<PartitionId> awaited =
                     merge.waitedNanos() > patienceNanos ? merge.awaitedPartitions() : List.of();
@@ -176,18 +174,7 @@ final class MergedRead implements AutoCloseable {
 
         @Override
         public boolean accept(Transaction transaction, Events event) {
-            ReadOutput out = Objects.requireNonNull(output);
-            if (cursor.writer()
-                    .write(
-                            out.response(),
-                            READ_RESPONSE_EVENTS,
-                            context.access(),
-                            plan.filter(),
-                            transaction,
-                            event)) {
-                left--;
-            }
-            return out.onWritten() && left > 0;
+            return writer.write(cursor, transaction, event, Objects.requireNonNull(output));
         }
 
         @Override

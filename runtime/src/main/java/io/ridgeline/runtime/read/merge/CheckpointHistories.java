@@ -2,7 +2,6 @@ package io.ridgeline.runtime.read.merge;
 
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.order.OrdinalSearch;
-import io.ridgeline.engine.state.Origin;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.ReadRefusals;
@@ -55,15 +54,12 @@ record CheckpointHistories(OpaqueCheckpoint checkpoint, @Nullable UUID original)
         }
         PartitionView state = CallReadIndexes.readable(partition);
         int history = checkpoint.historyOf(partition.id());
-        long shared = state.lastSharedSequence(original == null ? history : 0);
-        if (original != null) {
-            Origin origin = state.origin();
-            shared =
-                    origin == null
-                            ? -1
-                            : Math.min(shared, origin.lastSharedSequence(original, history));
-        }
-        shared = Math.min(shared, state.lastVisibleSequence());
+        long shared =
+                Math.min(
+                        original == null
+                                ? state.lastSharedSequence(history)
+                                : state.lastRestoredSequence(original, history),
+                        state.lastVisibleSequence());
         return shared >= 0
                 && new OrdinalSearch(partition.id(), partition.reader(), state.watermark().index())
                                 .ordinalAt(shared)

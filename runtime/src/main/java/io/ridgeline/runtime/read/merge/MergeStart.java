@@ -101,9 +101,7 @@ public record MergeStart(MergeRange range, SortedMap<PartitionId, Long> sequence
     /// A log of an older version closes no time (O12).
     private static void requireCommitTimes(Partition partition) {
         PartitionView state = partition.published();
-        if (state.end() == null
-                && state.logVersion() > 0
-                && state.logVersion() < Protocol.COMMIT_TIMES) {
+        if (state.lacksCommitTimes()) {
             throw new RefusedException(
                     Refusal.of(
                                     ErrorCode.UPGRADE_REQUIRED,

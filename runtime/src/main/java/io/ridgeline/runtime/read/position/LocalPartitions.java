@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.read.position;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -143,10 +143,7 @@ public final class LocalPartitions {
     private boolean hasOldLogs() {
         return table().all().stream()
                 .map(Partition::published)
-                .anyMatch(state ->
-                        state.end() == null
-                                && state.logVersion() > 0
-                                && state.logVersion() < Protocol.COMMIT_TIMES);
+                .anyMatch(PartitionView::lacksCommitTimes);
     }
 
     /// {@return the last sequence of a parent, whose end this node must know}

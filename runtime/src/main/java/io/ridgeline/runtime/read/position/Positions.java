@@ -196,10 +196,7 @@ public final class Positions {
                             ? ReadRefusals.afterRestore(partition.id(), -1)
                             : ReadRefusals.unreadable(partition.id()));
         }
-        long shared =
-                Math.min(
-                        origin.lastSharedSequence(original, position.getHistory()),
-                        state.lastSharedSequence(0));
+        long shared = state.lastRestoredSequence(original, position.getHistory());
         if (position.getSequence() > shared) {
             throw new RefusedException(
                     state.readable()
