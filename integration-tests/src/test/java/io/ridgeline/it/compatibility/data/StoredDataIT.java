@@ -151,6 +151,15 @@ class StoredDataIT {
                     assertThat(checkpoint.line() + "\t" + checkpoint.resume(client).ids())
                             .isEqualTo(line);
                 });
+        if (stored.has(OrderWorkload.FILE)) {
+            assertThat(stored.lines(OrderWorkload.FILE))
+                    .isNotEmpty()
+                    .allSatisfy(line ->
+                            assertThat(
+                                            OrderWorkload.line(
+                                                    client, line.substring(0, line.indexOf('\t'))))
+                                    .isEqualTo(line));
+        }
     }
 
     /// Requires that a command prints the same records as in the release. They may have more

@@ -1,0 +1,47 @@
+package io.ridgeline.it.compatibility.data;
+
+import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Records opaque checkpoints, each with the events that follow it. Unlike [FeatureWorkload], it
+/// does not compile against 7dbcdf86, which lacks the cluster order.
+final class OrderWorkload {
+    static final String FILE = "opaque-checkpoints.txt";
+
+    private OrderWorkload() {}
+
+    /// Takes the servers, and the folder for the results.
+    public static void main(String[] arguments) throws IOException {
+        try (RidgelineClient client = RidgelineClient.connect(arguments[0]);
+                EventIterator events = client.read(Source.all()).ordered().iterator()) {
+            List<String> checkpoints = new ArrayList<>();
+            for (int i = 0; events.hasNext(); i++) {
+                events.next();
+                if (i % 100 == 0) {
+                    checkpoints.add(events.checkpoint());
+                }
+            }
+            // Only this one is certain to lie between two messages.
+            checkpoints.add(events.checkpoint());
+            Files.write(
+                    Path.of(arguments[1], FILE),
+                    checkpoints.stream().map(each -> line(client, each)).toList());
+        }
+    }
+
+    /// {@return a checkpoint, a tab, and the ordinals of the events that follow it}
+    static String line(RidgelineClient client, String checkpoint) {
+        try (Stream<RecordedEvent> events =
+                client.read(Source.all()).fromCheckpoint(checkpoint).stream()) {
+            return checkpoint + "\t" + events.map(RecordedEvent::ordinal).toList();
+        }
+    }
+}
