@@ -3,6 +3,7 @@ package io.ridgeline.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.MemberStatus;
 import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.api.v1.UserInfo;
@@ -17,11 +18,17 @@ import io.ridgeline.it.events.StoredEvents;
 import io.ridgeline.it.load.ClusterLoad;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.PluginTemplate;
 import io.ridgeline.it.process.TestEnvironment;
+import io.ridgeline.storage.postgres.TestDatabase;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
@@ -40,6 +47,11 @@ import org.junit.jupiter.api.Test;
 class UpgradeIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int WRITERS = 4;
+    private static final int FILE_NODE = 1;
+    private static final int POSTGRES_NODE = 2;
+
+    /// This node keeps its events in memory, so it is rebuilt after each restart.
+    private static final int PLUGIN_NODE = 3;
 
     /// The first version of the logs with the cluster order.
     private static final int COMMIT_TIMES = 6;
@@ -51,10 +63,32 @@ class UpgradeIT {
     void nodesCanGoBackUntilTheUpgradeIsFinishedAndNoAppendFails() {
         Path previous = TestEnvironment.previousReleaseOrSkip();
         Path folder = TestEnvironment.folder(UpgradeIT.class, "cluster");
-        Queue<UUID> delivered = new ConcurrentLinkedQueue<>();
         try (LocalCluster cluster =
-                        LocalCluster.of(folder, 3, launcher -> launcher.release(previous)).start();
-                RidgelineClient client = RidgelineClient.connect(cluster.addresses());
+                LocalCluster.of(folder, 3, launcher -> launcher.release(previous)).start()) {
+            upgradeUnderLoad(cluster, previous);
+            cluster.numbers().forEach(number -> verifyStorage(cluster, number));
+        }
+    }
+
+    /// Each node has another storage: files, PostgreSQL, and the plugin template as built for the
+    /// previous release.
+    @Test
+    @Tag("long")
+    void allStoragesAreUpgradedUnderLoad() throws IOException {
+        Path previous = TestEnvironment.previousReleaseOrSkip();
+        Path folder = TestEnvironment.folder(UpgradeIT.class, "storages");
+        try (TestDatabase database = TestDatabase.start(folder.resolve("postgres"), Map.of());
+                LocalCluster cluster = withAllStorages(folder, previous, database).start()) {
+            upgradeUnderLoad(cluster, previous);
+            verifyStorage(cluster, FILE_NODE);
+            verifyStorage(cluster, POSTGRES_NODE);
+        }
+    }
+
+    /// Upgrades all nodes, takes them back, upgrades them again, and finishes the upgrade.
+    private static void upgradeUnderLoad(LocalCluster cluster, Path previous) {
+        Queue<UUID> delivered = new ConcurrentLinkedQueue<>();
+        try (RidgelineClient client = RidgelineClient.connect(cluster.addresses());
                 ClusterLoad load =
                         ClusterLoad.start(cluster.addresses(), WRITERS, Duration.ofSeconds(30));
                 Subscription subscriber =
@@ -158,6 +192,28 @@ class UpgradeIT {
         }
     }
 
+    private static LocalCluster withAllStorages(Path folder, Path release, TestDatabase database)
+            throws IOException {
+        LocalCluster cluster = LocalCluster.of(folder, 3, launcher -> launcher.release(release));
+        // Unlike options, variables also reach `storage verify`.
+        Node.Launcher postgres =
+                cluster.launcher(POSTGRES_NODE).environment("RIDGELINE_STORAGE_TYPE", "postgres");
+        database.newSettings()
+                .forEach((key, value) ->
+                        postgres.environment(
+                                "RIDGELINE_STORAGE_POSTGRES_" + key.toUpperCase(Locale.ROOT),
+                                value));
+        // A native executable loads no jars.
+        if (!TestEnvironment.isNative()) {
+            cluster.launcher(PLUGIN_NODE)
+                    .with(
+                            "ridgeline.providers",
+                            PluginTemplate.build(release, folder.resolve("plugin")).toString())
+                    .with("ridgeline.storage.type", "memory");
+        }
+        return cluster;
+    }
+
     private static List<RecordedEvent> inOrder(RidgelineClient client) {
         try (Stream<RecordedEvent> events =
                 client.read(Source.all()).ordered().linearizable().stream()) {
@@ -174,6 +230,9 @@ class UpgradeIT {
         assertThat(stopped.exit()).as("SIGTERM: %s", stopped).isZero();
         cluster.launcher(number).release(release);
         cluster.restart(number);
+        Awaitility.await("n" + number + " votes in all partitions")
+                .atMost(PATIENCE)
+                .until(() -> isVoter(cluster.status(number)));
         load.awaitMore(WRITES);
         System.out.printf(
                 "UpgradeIT: n%d runs the %s release, %,d appends, coordinators %s%n",
@@ -181,6 +240,10 @@ class UpgradeIT {
                 release == null ? "new" : "previous",
                 load.acknowledged(),
                 Set.copyOf(cluster.coordinators(number).values()));
+    }
+
+    private static boolean isVoter(GetStatusResponse status) {
+        return status.getPartitionsList().stream().allMatch(each -> each.getLog().getVoter());
     }
 
     /// {@return the newest protocol version that a node supports}
@@ -210,10 +273,11 @@ class UpgradeIT {
                     .as("events on n%d", number)
                     .isEqualTo(load.acknowledged());
         }
-        for (int number : cluster.numbers()) {
-            cluster.terminate(number);
-            Outcome verified = cluster.launcher(number).verifyStorage();
-            assertThat(verified.exit()).as("storage verify: %s", verified).isZero();
-        }
+    }
+
+    private static void verifyStorage(LocalCluster cluster, int number) {
+        cluster.terminate(number);
+        Outcome verified = cluster.launcher(number).verifyStorage();
+        assertThat(verified.exit()).as("storage verify: %s", verified).isZero();
     }
 }
