@@ -5,9 +5,7 @@ import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.spi.PartitionId;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.stream.Stream;
 
 /// Delivers the events of several partitions by their ordinals. Not thread-safe.
@@ -22,12 +20,6 @@ public final class LogMerge {
     /// The bytes that one call reads before it pauses, so that a filter cannot make it run long.
     private static final int READ_BYTES_MAX = 1 << 20;
 
-    private static final Comparator<MergeLane> BY_KEY =
-            (one, other) ->
-                    one.key() == other.key()
-                            ? one.partition().compareTo(other.partition())
-                            : Long.compare(one.key(), other.key());
-
     private final MergeRange range;
     private final MergeSources sources;
     private final ParentsFirstOrder order;
@@ -35,9 +27,7 @@ public final class LogMerge {
     private final int pageBytesMax;
     private final MergeLane.Progress progress = new MergeLane.Progress();
 
-    /// The lanes that know their next event.
-    private final PriorityQueue<MergeLane> ready = new PriorityQueue<>(BY_KEY);
-
+    private final LaneQueue ready = new LaneQueue();
     private List<MergeLane> idle = new ArrayList<>();
     private List<MergeLane> polled = new ArrayList<>();
     private int lanes;
@@ -90,26 +80,31 @@ public final class LogMerge {
         poll();
         long readBefore = progress.readBytes;
         long keyMax = range.isForward() ? range.last() : -range.first();
-        while (!ready.isEmpty() && ready.element().key() <= Math.min(keyMax, closed)) {
+        while (!ready.isEmpty() && ready.first().key() <= Math.min(keyMax, closed)) {
             if (progress.readBytes - readBefore > READ_BYTES_MAX) {
                 return Pause.YIELDED;
             }
-            MergeLane lane = ready.remove();
-            long next = ready.isEmpty() ? keyMax : ready.element().key();
-            if (!lane.deliverUpTo(Math.min(next, Math.min(keyMax, closed)))) {
+            MergeLane lane = ready.first();
+            boolean goesOn =
+                    lane.deliverUpTo(Math.min(ready.secondKey(), Math.min(keyMax, closed)));
+            if (goesOn && lane.hasPage()) {
+                ready.reorderFirst();
+                continue;
+            }
+            ready.removeFirst();
+            if (!goesOn) {
                 idle.add(lane);
                 return Pause.YIELDED;
-            }
-            if (settle(lane)) {
+            } else if (settle(lane)) {
                 poll();
             }
         }
         if (!waits()) {
             return Pause.DRAINED;
         }
-        boolean hasNext = !ready.isEmpty() && ready.element().key() <= keyMax;
-        reached = Math.max(reached, Math.min(closed, hasNext ? ready.element().key() - 1 : keyMax));
-        awaited = hasNext ? ready.element().key() : goal;
+        boolean hasNext = !ready.isEmpty() && ready.first().key() <= keyMax;
+        reached = Math.max(reached, Math.min(closed, hasNext ? ready.first().key() - 1 : keyMax));
+        awaited = hasNext ? ready.first().key() : goal;
         return awaited > closed ? Pause.WAITING : Pause.DRAINED;
     }
 
@@ -171,8 +166,8 @@ public final class LogMerge {
         if (progress.heldBytes <= 2L * bufferBytes) {
             return;
         }
-        for (MergeLane lane : ready.stream().sorted(BY_KEY.reversed()).toList()) {
-            if (progress.heldBytes > bufferBytes && lane != ready.peek()) {
+        for (MergeLane lane : ready.descending()) {
+            if (progress.heldBytes > bufferBytes && lane != ready.first()) {
                 lane.evict();
             }
         }
@@ -180,7 +175,7 @@ public final class LogMerge {
 
     /// Frees all pages. The merge reads them again if it goes on.
     public void evict() {
-        ready.forEach(MergeLane::evict);
+        ready.descending().forEach(MergeLane::evict);
         idle.forEach(MergeLane::evict);
     }
 

@@ -9,7 +9,8 @@ import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.support.Placeholders;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +38,12 @@ final class MergeLane {
     /// Whether [#next] is known to be within the range.
     private boolean isPlaced;
 
-    private List<Entry> page = List.of();
+    /// The transactions that were not passed yet. The others are dropped at once, so that garbage
+    /// collections need not copy their parsed form.
+    private Queue<Entry> page = new ArrayDeque<>(0);
+
     private HiddenEvents hidden = HiddenEvents.NONE;
-    private int place;
+
     private int pageBytes = PAGE_BYTES_MIN;
     private long heldBytes;
     private long key;
@@ -89,7 +93,7 @@ final class MergeLane {
     }
 
     boolean hasPage() {
-        return place < page.size();
+        return !page.isEmpty();
     }
 
     /// {@return the end of the partition, if [#fill] has reached it; otherwise null}
@@ -104,10 +108,14 @@ final class MergeLane {
         if (!hasPage() && !readPage(pageBytesMax)) {
             return false;
         }
-        Transaction transaction = page.get(place).transaction();
-        long sequence = Math.clamp(next, transaction.firstSequence(), transaction.lastSequence());
-        key = keyOf(transaction, (int) (sequence - transaction.firstSequence()));
+        Transaction transaction = page.element().transaction();
+        key = keyOf(transaction, nextPlace(transaction));
         return true;
+    }
+
+    /// {@return the place of the next event in the first transaction of the page}
+    private int nextPlace(Transaction transaction) {
+        return Math.clamp(next - transaction.firstSequence(), 0, transaction.eventCount() - 1);
     }
 
     private boolean readPage(int pageBytesMax) {
@@ -151,7 +159,7 @@ final class MergeLane {
     }
 
     private void hold(MergeSource.Page read, MergeSource.Extent extent) {
-        int count = 0;
+        page = new ArrayDeque<>(read.transactions().size());
         for (Entry entry : read.transactions()) {
             // Only trims follow the end of a partition.
             if (extent.end() != null
@@ -159,12 +167,8 @@ final class MergeLane {
                 break;
             }
             heldBytes += entry.lengthBytes();
-            count++;
+            page.add(entry);
         }
-        page =
-                count == read.transactions().size()
-                        ? read.transactions()
-                        : read.transactions().subList(0, count);
         hidden = read.hidden();
         progress.heldBytes += heldBytes;
         progress.readBytes += heldBytes;
@@ -179,50 +183,49 @@ final class MergeLane {
     private void release() {
         progress.heldBytes -= heldBytes;
         heldBytes = 0;
-        page = List.of();
+        page = new ArrayDeque<>(0);
         hidden = HiddenEvents.NONE;
-        place = 0;
     }
 
-    /// Delivers the events of the page up to a key.
+    /// Delivers the events of the page up to a key. If some are left, [#key] is that of the next
+    /// one.
     ///
     /// @return false if the receiver has paused the merge
     boolean deliverUpTo(long keyMax) {
+        Events events = null;
         while (hasPage()) {
-            Transaction transaction = page.get(place).transaction();
-            boolean isForward = range.isForward();
-            long first = transaction.firstSequence();
-            int count = transaction.eventCount();
-            Events events = transaction.events();
-            for (int at = Math.clamp(next - first, 0, count - 1), seen = -1;
-                    at >= 0 && at < count;
-                    at += isForward ? 1 : -1) {
-                long eventKey = keyOf(transaction, at);
-                if (eventKey > keyMax) {
-                    return true;
-                }
-                if (at < seen) {
-                    // Events can be iterated only forward.
-                    events = transaction.events();
-                    seen = -1;
-                }
-                for (; seen < at; seen++) {
-                    events.next();
-                }
-                if (!deliver(transaction, events, eventKey, at == (isForward ? count - 1 : 0))) {
-                    return false;
-                }
+            Transaction transaction = page.element().transaction();
+            int place = nextPlace(transaction);
+            key = keyOf(transaction, place);
+            if (key > keyMax) {
+                return true;
+            }
+            // Events can be iterated only forward.
+            if (events == null || events.place() > place) {
+                events = transaction.events();
+            }
+            while (events.place() < place) {
+                events.next();
+            }
+            boolean isLast = place == (range.isForward() ? transaction.eventCount() - 1 : 0);
+            if (!deliver(transaction, events, isLast)) {
+                return false;
+            } else if (isLast) {
+                events = null;
             }
         }
         return true;
     }
 
-    private boolean deliver(Transaction transaction, Events event, long eventKey, boolean isLast) {
+    private boolean deliver(Transaction transaction, Events event, boolean isLast) {
         HiddenEvents ofPage = hidden;
-        if (isLast && ++place == page.size()) {
-            release();
+        if (isLast) {
+            page.remove();
+            if (!hasPage()) {
+                release();
+            }
         }
-        if (eventKey != AT_ONCE) {
+        if (key != AT_ONCE) {
             progress.ordinal = Ordinals.of(partition, transaction, event.place());
         }
         pass(event.sequence());
