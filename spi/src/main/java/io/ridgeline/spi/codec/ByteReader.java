@@ -166,7 +166,7 @@ public final class ByteReader {
     public String string() {
         int length = count(1);
         at += length;
-        return new String(bytes, at - length, length, StandardCharsets.UTF_8);
+        return length == 0 ? "" : new String(bytes, at - length, length, StandardCharsets.UTF_8);
     }
 
     /// {@return the next list of strings}

@@ -139,6 +139,11 @@ public final class Events {
         return end;
     }
 
+    /// {@return the number of events so far, by the position of their stream; do not change it}
+    int[] streamEventCounts() {
+        return seen;
+    }
+
     /// {@return the position of the event in its transaction, from 0}
     public int place() {
         return place;

@@ -60,7 +60,9 @@ public final class Transaction {
     private final List<String> contentTypes;
     private final int eventCount;
     private final int eventsOffset;
-    private final boolean isTimed;
+
+    /// A copy of the trailer, which lies in another cache line than the header; 0 without one.
+    private final long commitTime;
 
     private Transaction(byte[] bytes, int offset, int length, boolean headroom) {
         this.headroom = headroom;
@@ -78,25 +80,20 @@ public final class Transaction {
         }
         versionOffsets = new int[streamCount];
         streamEventCounts = new int[streamCount];
-        List<String> names = new ArrayList<>(streamCount);
+        String[] names = new String[streamCount];
         for (int i = 0; i < streamCount; i++) {
             versionOffsets[i] = in.position();
             in.skip(Long.BYTES);
             streamEventCounts[i] = in.small();
-            names.add(in.string());
+            names[i] = in.string();
         }
         String given = in.string();
-        String partitionKey = given.isEmpty() ? names.getFirst() : given;
-        List<StreamKey> keys = new ArrayList<>(streamCount);
-        for (String name : names) {
-            keys.add(new StreamKey(partitionKey, name));
-        }
-        streams = streamCount == 1 ? List.of(keys.getFirst()) : Collections.unmodifiableList(keys);
+        streams = streamKeys(given.isEmpty() ? names[0] : given, names);
         types = names(in);
         contentTypes = names(in);
         eventCount = in.count(1);
         eventsOffset = in.position();
-        isTimed = checkEvents();
+        commitTime = checkEvents();
     }
 
     /// Creates a transaction that was just encoded, so it needs no validation.
@@ -112,11 +109,11 @@ public final class Transaction {
         contentTypes = encoder.contentTypes.list();
         eventCount = encoder.events.size();
         eventsOffset = encoder.eventsOffset;
-        isTimed = false;
+        commitTime = 0;
     }
 
     /// Creates a transaction with the events of another one, and with a commit time after them.
-    private Transaction(Transaction untimed, byte[] bytes) {
+    private Transaction(Transaction untimed, byte[] bytes, long commitTime) {
         this.bytes = bytes;
         headroom = true;
         offset = HEADROOM_BYTES;
@@ -132,7 +129,18 @@ public final class Transaction {
         types = untimed.types;
         contentTypes = untimed.contentTypes;
         eventCount = untimed.eventCount;
-        isTimed = true;
+        this.commitTime = commitTime;
+    }
+
+    private static List<StreamKey> streamKeys(String partitionKey, String[] names) {
+        if (names.length == 1) {
+            return List.of(new StreamKey(partitionKey, names[0]));
+        }
+        List<StreamKey> keys = new ArrayList<>(names.length);
+        for (String name : names) {
+            keys.add(new StreamKey(partitionKey, name));
+        }
+        return Collections.unmodifiableList(keys);
     }
 
     /// Most transactions have a single name of each kind.
@@ -148,16 +156,16 @@ public final class Transaction {
         return List.of(names);
     }
 
-    /// {@return whether a commit time follows the events}
-    private boolean checkEvents() {
+    /// {@return the commit time that follows the events; 0 if there is none}
+    private long checkEvents() {
         if (eventCount < 1) {
             throw new MalformedDataException("transaction without events");
         }
-        int[] counts = new int[streams.size()];
         Events events = events();
-        while (events.next()) {
-            counts[events.streamPlace()]++;
+        for (int i = 0; i < eventCount; i++) {
+            events.next();
         }
+        int[] counts = events.streamEventCounts();
         if (!Arrays.equals(counts, streamEventCounts)) {
             throw new MalformedDataException(
                     "events per stream: "
@@ -171,7 +179,7 @@ public final class Transaction {
                         || !Ordinals.isTimed(ByteReader.getU64(bytes, events.end())))) {
             throw new MalformedDataException(rest + " bytes after the last event");
         }
-        return rest != 0;
+        return rest == 0 ? 0 : ByteReader.getU64(bytes, events.end());
     }
 
     /// Creates a transaction from its encoded form. If the buffer has an accessible array, the
@@ -228,7 +236,7 @@ public final class Transaction {
     /// @throws IllegalStateException if it has one already
     /// @throws IllegalArgumentException if the time is below [Ordinals#TIME_MIN]
     public Transaction committedAt(long commitTime) {
-        if (isTimed) {
+        if (isTimed()) {
             throw new IllegalStateException("the transaction has a commit time already");
         } else if (!Ordinals.isTimed(commitTime)) {
             throw new IllegalArgumentException("commit time " + commitTime);
@@ -240,18 +248,22 @@ public final class Transaction {
             System.arraycopy(bytes, offset, room, HEADROOM_BYTES, length);
         }
         ByteWriter.putU64(room, end, commitTime);
-        return new Transaction(this, room);
+        return new Transaction(this, room, commitTime);
     }
 
     /// {@return the ordinal of the first event, see [Ordinals]; 0 if the transaction has no commit
     /// time}
     public long commitTime() {
-        return isTimed ? ByteReader.getU64(bytes, endOffset()) : 0;
+        return commitTime;
+    }
+
+    private boolean isTimed() {
+        return commitTime != 0;
     }
 
     /// {@return the ordinal of the last event; 0 if the transaction has no commit time}
     public long lastTime() {
-        return isTimed ? Ordinals.ofEvent(commitTime(), eventCount - 1) : 0;
+        return isTimed() ? Ordinals.ofEvent(commitTime, eventCount - 1) : 0;
     }
 
     /// {@return the encoded form, which must not be changed}
@@ -371,7 +383,7 @@ public final class Transaction {
         while (events.next()) {
             events.write(out, isSelected.test(events));
         }
-        if (isTimed) {
+        if (isTimed()) {
             out.u64(commitTime());
         }
         return out.finish();
@@ -391,7 +403,7 @@ public final class Transaction {
 
     /// {@return the offset after the last event}
     int endOffset() {
-        return offset + length - (isTimed ? COMMIT_TIME_BYTES : 0);
+        return offset + length - (isTimed() ? COMMIT_TIME_BYTES : 0);
     }
 
     long createdBase() {

@@ -125,7 +125,11 @@ public final class Entry {
 
     private static int checksum(ByteBuffer bytes, int end) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(PARTITION, end - PARTITION));
+        if (bytes.hasArray()) {
+            crc.update(bytes.array(), bytes.arrayOffset() + PARTITION, end - PARTITION);
+        } else {
+            crc.update(bytes.slice(PARTITION, end - PARTITION));
+        }
         return (int) crc.getValue();
     }
 
