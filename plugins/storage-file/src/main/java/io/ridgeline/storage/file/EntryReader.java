@@ -195,13 +195,14 @@ final class EntryReader {
         return decode(partition, bytes.flip(), 0, length, index);
     }
 
+    /// Decodes an entry in a buffer, whose position it changes.
     private static @Nullable Entry decode(
             @Nullable PartitionId partition, ByteBuffer bytes, int offset, int length, long index) {
         if (offset + length > bytes.limit()) {
             return null;
         }
         try {
-            Entry entry = Entry.decode(bytes.slice(offset, length));
+            Entry entry = Entry.decode(bytes.position(offset));
             if (entry.index() != index
                     || (partition != null && !entry.partition().equals(partition))) {
                 return null;
@@ -210,7 +211,7 @@ final class EntryReader {
                 return entry;
             }
             // Purged after it was indexed. A copy does not keep the padding after it in memory.
-            return entry.isPurged()
+            return entry.isPurged() && entry.lengthBytes() < length
                     ? Entry.decode(
                             ByteBuffer.allocate(entry.lengthBytes()).put(entry.encoded()).flip())
                     : null;

@@ -155,11 +155,17 @@ final class SegmentFileCache implements AutoCloseable {
     private synchronized int acquireMapped(
             EntryLocations locations, int bytesMax, List<OpenFile> sources) {
         int bytes = 0;
+        long segment = -1;
+        @Nullable OpenFile file = null;
         for (int i = 0; i < locations.count() && locations.entry(i) == null && !closed; i++) {
             long location = locations.location(i);
             int length = locations.length(i);
-            @Nullable OpenFile file =
-                    location == Location.MISSING ? null : files.get(Location.segment(location));
+            if (location == Location.MISSING) {
+                break;
+            } else if (Location.segment(location) != segment) {
+                segment = Location.segment(location);
+                file = files.get(segment);
+            }
             if (file == null
                     || length > bytesMax - bytes
                     || !file.hasMapped(Location.offset(location), length)) {

@@ -165,7 +165,7 @@ final class EntryTable implements AutoCloseable {
         long high = find(range.logId, range.lastIndex).number();
         while (low < high) {
             long middle = (low + high + 1) >>> 1;
-            if (new Block(blocks.block(middle)).firstSequences[0] <= sequence) {
+            if (firstSequence(blocks.block(middle)) <= sequence) {
                 low = middle;
             } else {
                 high = middle - 1;
@@ -177,6 +177,19 @@ final class EntryTable implements AutoCloseable {
             row--;
         }
         return block.firstIndex + row;
+    }
+
+    /// {@return the first sequence of a block, without decoding its rows}
+    private long firstSequence(BlockReader.Block block) {
+        BlockContent content = new BlockContent(block.bytes());
+        try {
+            content.unsigned(); // the number of rows
+            content.unsigned(); // the previous configuration
+            content.unsigned(); // the location
+            return content.unsigned();
+        } catch (BufferUnderflowException e) {
+            throw blocks.malformed(e);
+        }
     }
 
     /// {@return the index of the last configuration entry up to an index; −1 if there is none}
