@@ -74,7 +74,7 @@ public final class ProtoOutput {
         if (value != 0) {
             ensure(2 * VARINT_BYTES_MAX);
             tag(field, VARINT);
-            at = ByteWriter.putVarint(bytes, at, value);
+            varint(value);
         }
     }
 
@@ -82,10 +82,26 @@ public final class ProtoOutput {
     public void highNumber(int field, long value) {
         if (value != 0) {
             ensure(2 * VARINT_BYTES_MAX);
-            at =
-                    ByteWriter.putVarint(
-                            bytes, ByteWriter.putVarint(bytes, at, field << 3 | VARINT), value);
+            varint(field << 3 | VARINT);
+            varint(value);
         }
+    }
+
+    /// Times and ordinals take eight or nine bytes, and each event has three of them. Their first
+    /// eight bytes are written at once.
+    private void varint(long value) {
+        if (value >>> 49 == 0) {
+            at = ByteWriter.putVarint(bytes, at, value);
+            return;
+        }
+        // Spreads the lowest 56 bits over eight bytes: in halves, quarters and eighths.
+        long groups = (value & 0x0FFF_FFFFL) | (value & 0x00FF_FFFF_F000_0000L) << 4;
+        groups = (groups & 0x0000_3FFF_0000_3FFFL) | (groups & 0x0FFF_C000_0FFF_C000L) << 2;
+        groups = (groups & 0x007F_007F_007F_007FL) | (groups & 0x3F80_3F80_3F80_3F80L) << 1;
+        long rest = value >>> 56;
+        long continuations = rest == 0 ? 0x0080_8080_8080_8080L : 0x8080_8080_8080_8080L;
+        ByteWriter.putU64(bytes, at, Long.reverseBytes(groups | continuations));
+        at = rest == 0 ? at + Long.BYTES : ByteWriter.putVarint(bytes, at + Long.BYTES, rest);
     }
 
     /// All other fields are numbered below 16, so that a tag is a byte.
@@ -120,8 +136,9 @@ public final class ProtoOutput {
                 sized(field, value.getBytes(StandardCharsets.UTF_8));
                 return;
             }
-            bytes[at++] = (byte) c;
+            bytes[at + i] = (byte) c;
         }
+        at += length;
     }
 
     public void sized(int field, byte[] value) {
