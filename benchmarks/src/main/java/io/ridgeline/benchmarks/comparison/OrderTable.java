@@ -2,6 +2,7 @@ package io.ridgeline.benchmarks.comparison;
 
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.EventData;
+import io.ridgeline.client.LayoutStatus;
 import io.ridgeline.client.Read;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
@@ -24,7 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Measures the cost of the cluster order on three nodes. The sides of each ratio take turns.
+/// Measures the cost of the cluster order. The sides of each ratio take turns.
 final class OrderTable {
     private static final int NODES = 3;
     private static final int CALLERS = 64;
@@ -56,7 +57,7 @@ final class OrderTable {
     /// {@return the table in Markdown}
     String measure() throws IOException {
         rows.append(
-                "| three nodes | measured | compared with | result | target |\n| --- | --- | --- | --- | --- |\n");
+                "| | measured | compared with | result | target |\n| --- | --- | --- | --- | --- |\n");
         try (RidgelineCluster cluster = start(root, "current");
                 RidgelineClient client = cluster.connect()) {
             fill(client);
@@ -70,6 +71,7 @@ final class OrderTable {
             }
             compareDeliveries(client);
         }
+        compareFetching();
         return rows.toString();
     }
 
@@ -127,19 +129,57 @@ final class OrderTable {
         return new Measurement(EVENTS * 1e9 / (System.nanoTime() - began), 0);
     }
 
+    /// Two nodes have one replica of each partition. Both replay the partitions of the first.
+    private void compareFetching() throws IOException {
+        try (RidgelineCluster cluster =
+                        new RidgelineCluster(
+                                root,
+                                Files.createDirectory(folder.resolve("fetching")),
+                                2,
+                                1,
+                                0,
+                                "-Dridgeline.replicas=1");
+                RidgelineClient client = cluster.connect();
+                NodeReader holder = new NodeReader(cluster.server("n1"));
+                NodeReader other = new NodeReader(cluster.server("n2"))) {
+            fill(client);
+            List<Integer> held =
+                    client.operations().layout().partitions().stream()
+                            .filter(partition -> partition.nodes().contains("n1"))
+                            .map(LayoutStatus.Partition::partition)
+                            .filter(partition -> partition != LayoutStatus.SYSTEM_PARTITION)
+                            .toList();
+            Turns.Side[] sides = {_ -> other.replay(held), _ -> holder.replay(held)};
+            Turns.take("warm-up", TURNS, sides);
+            List<Measurement> medians =
+                    Turns.take(
+                            "%d partitions, fetched and local".formatted(held.size()),
+                            2 * TURNS,
+                            sides);
+            double fetched = medians.getFirst().perSecond();
+            double local = medians.getLast().perSecond();
+            rows.append(
+                    "| replay through a node that fetches the partitions, to one that has them | %,.0f/s | %,.0f/s | %.2f | – |%n"
+                            .formatted(fetched, local, fetched / local));
+        }
+    }
+
     private void compareCpu(RidgelineCluster cluster, RidgelineCluster earlier) throws IOException {
         try (AppendLoad load = new AppendLoad(cluster);
                 AppendLoad earlierLoad = new AppendLoad(earlier)) {
+            // The speed of a shared machine drifts by more than the target, so turns are short and
+            // many.
+            Duration length = turn.dividedBy(2);
             Turns.Side[] sides = {
-                _ -> load.append(CALLERS, turn), _ -> earlierLoad.append(CALLERS, turn)
+                _ -> load.append(CALLERS, length), _ -> earlierLoad.append(CALLERS, length)
             };
-            Turns.take("warm-up", TURNS, sides);
-            List<Measurement> medians = Turns.take("appends, the earlier build", TURNS, sides);
+            Turns.take("warm-up", 2 * TURNS, sides);
+            List<Measurement> medians = Turns.take("appends, the earlier build", 6 * TURNS, sides);
             // Seconds for 100,000 appends.
             double ours = 10 * medians.getFirst().cpuSeconds();
             double theirs = 10 * medians.getLast().cpuSeconds();
             rows.append(
-                    "| CPU time for an append, 64 callers, to the earlier build | %.0f µs | %.0f µs | %.2f | at most 1.05 |%n"
+                    "| CPU time for an append, 64 callers, to the earlier build | %.1f µs | %.1f µs | %.2f | at most 1.05 |%n"
                             .formatted(ours, theirs, ours / theirs));
         }
     }

@@ -98,9 +98,20 @@ final class RidgelineCluster implements RatedContender {
 
     /// {@return the addresses of all nodes, as the client library takes them}
     String servers() {
-        return nodes.stream()
-                .map(node -> "localhost:" + node.get("port").asInt())
-                .collect(Collectors.joining(","));
+        return nodes.stream().map(RidgelineCluster::address).collect(Collectors.joining(","));
+    }
+
+    /// {@return the address of the node with a name}
+    String server(String name) {
+        return address(
+                nodes.stream()
+                        .filter(node -> node.path("node").asText().equals(name))
+                        .findAny()
+                        .orElseThrow());
+    }
+
+    private static String address(JsonNode node) {
+        return "localhost:" + node.get("port").asInt();
     }
 
     private List<String> bench(String what, String... more) {
