@@ -10,6 +10,7 @@ import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.support.Placeholders;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.Queue;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -24,6 +25,10 @@ final class MergeLane {
 
     /// The key of a placeholder, which has no commit time and follows the event before it at once.
     private static final long AT_ONCE = Long.MIN_VALUE;
+
+    /// The processor's cache has lost a page by the time it is delivered. Parsing a few entries in
+    /// a row overlaps the misses, whereas parsing all would keep too many objects alive.
+    private static final int PARSED_AT_ONCE = 8;
 
     private final PartitionId partition;
     private final MergeSource source;
@@ -220,16 +225,25 @@ final class MergeLane {
     private boolean deliver(Transaction transaction, Events event, boolean isLast) {
         HiddenEvents ofPage = hidden;
         if (isLast) {
-            page.remove();
-            if (!hasPage()) {
-                release();
-            }
+            dropFirst();
         }
         if (key != AT_ONCE) {
             progress.ordinal = Ordinals.of(partition, transaction, event.place());
         }
         pass(event.sequence());
         return ofPage.show(transaction, event, receiver, onTrimmed);
+    }
+
+    private void dropFirst() {
+        page.remove();
+        if (!hasPage()) {
+            release();
+        } else if (page.size() % PARSED_AT_ONCE == 0) {
+            Iterator<Entry> entries = page.iterator();
+            for (int i = 0; i < PARSED_AT_ONCE; i++) {
+                entries.next().transaction();
+            }
+        }
     }
 
     private void pass(long sequence) {
