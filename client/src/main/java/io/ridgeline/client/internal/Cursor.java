@@ -4,8 +4,10 @@ import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Source;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -27,7 +29,7 @@ public final class Cursor {
     /// does.
     private @Nullable Long next;
 
-    private final TreeMap<Integer, Tail> seen = new TreeMap<>();
+    private final Map<Integer, Tail> seen = new HashMap<>();
 
     /// The progress of all readers of this client.
     private final SessionPosition client;
