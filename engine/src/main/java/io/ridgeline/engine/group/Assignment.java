@@ -1,0 +1,25 @@
+package io.ridgeline.engine.group;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// The ranges of a member.
+///
+/// @param origin further events to leave out, which only the runtime understands
+/// @param replayUntil the highest ordinal that the group had passed before a reset; −1 for none
+/// @param parked the parked streams of the ranges
+public record Assignment(
+        GroupSettings settings,
+        ByteBuffer origin,
+        long replayUntil,
+        List<Range> ranges,
+        List<ParkedStream> parked) {
+    /// One hash range.
+    ///
+    /// @param generation the revision in which it was assigned (G3)
+    /// @param isRevoked whether the member must release it
+    /// @param after its checkpoint
+    /// @param handled later events that its last owner has handled
+    public record Range(
+            int index, long generation, boolean isRevoked, long after, List<Long> handled) {}
+}

@@ -1,0 +1,59 @@
+package io.ridgeline.engine.group;
+
+import io.ridgeline.spi.event.StreamKey;
+
+/// A stream with a position of its own, to which the checkpoint of its range does not apply (G6).
+///
+/// @param version the version of the first event that is not handled
+/// @param ordinal all events of the stream below it are handled
+/// @param attempts the number of failures before it was parked
+/// @param parkedMicros the time of the last failure, since 1970
+/// @param revision the revision of the group in which an operator has continued it; 0 if none has
+public record ParkedStream(
+        StreamKey stream,
+        State state,
+        long version,
+        long ordinal,
+        int attempts,
+        String error,
+        long parkedMicros,
+        long revision) {
+    /// The order of the constants is stored.
+    public enum State {
+        /// It waits for an operator.
+        PARKED,
+        /// It catches up with its range.
+        RETRYING,
+        /// The same, but the event with the ordinal is left out.
+        SKIPPING
+    }
+
+    /// {@return whether it waits for an operator}
+    public boolean isParked() {
+        return state == State.PARKED;
+    }
+
+    /// {@return the ordinal up to which no event is left to handle}
+    public long after() {
+        return state == State.SKIPPING ? ordinal : ordinal - 1;
+    }
+
+    /// {@return the stream after an operator's command}
+    public ParkedStream continued(State next, long inRevision) {
+        return new ParkedStream(
+                stream, next, version, ordinal, attempts, "", parkedMicros, inRevision);
+    }
+
+    /// {@return the stream after one of its events was handled}
+    public ParkedStream handled(long eventVersion, long eventOrdinal) {
+        return new ParkedStream(
+                stream,
+                State.RETRYING,
+                eventVersion + 1,
+                eventOrdinal + 1,
+                attempts,
+                "",
+                parkedMicros,
+                revision);
+    }
+}

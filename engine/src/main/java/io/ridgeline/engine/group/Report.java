@@ -1,0 +1,56 @@
+package io.ridgeline.engine.group;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The state of a member, which its dispatcher sends to the leader. Each report replaces the
+/// earlier ones, so any of them may be lost.
+///
+/// @param term the last term that the dispatcher has heard of. Other leaders only tell theirs
+/// @param sequence rises with each report, from 1
+/// @param sentAtNanos on the dispatcher's clock
+/// @param revision that of the last assignment; 0 before the first one
+/// @param isLeaving whether the member's call has ended
+/// @param ranges all ranges of the member; empty if the leader has confirmed their state
+/// @param parked all parked streams of these ranges; null if the leader has confirmed them
+public record Report(
+        Session session,
+        long term,
+        long sequence,
+        long sentAtNanos,
+        long revision,
+        boolean isLeaving,
+        Activity activity,
+        List<Progress> ranges,
+        @Nullable List<ParkedStream> parked) {
+    /// One call of a member.
+    ///
+    /// @param groupId tells groups of the same name apart
+    /// @param id random, and not 0
+    /// @param previous a session that the member has given up; 0 for none
+    /// @param member the name for operators
+    public record Session(String group, long groupId, long id, long previous, String member) {}
+
+    /// The work of a member, for operators.
+    ///
+    /// @param busyNanos the age of its oldest unanswered batch
+    public record Activity(long handled, long failures, int eventsInFlight, long busyNanos) {
+        public static final Activity NONE = new Activity(0, 0, 0, 0);
+    }
+
+    /// The progress in a range.
+    ///
+    /// @param generation that in which the range was assigned
+    /// @param after all events up to this ordinal are handled, or belong to parked streams
+    /// @param isResumed whether the member has given its own position, which can be below the
+    ///   checkpoint
+    /// @param isReleased whether the member has no batch of the range, and will get none
+    /// @param handled for a released range: later events that are handled too
+    public record Progress(
+            int range,
+            long generation,
+            long after,
+            boolean isResumed,
+            boolean isReleased,
+            List<Long> handled) {}
+}

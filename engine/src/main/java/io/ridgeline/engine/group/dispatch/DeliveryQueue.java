@@ -1,0 +1,185 @@
+package io.ridgeline.engine.group.dispatch;
+
+import io.ridgeline.spi.event.StreamKey;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The events of a member that wait or are in flight. A stream is in at most one batch at a time,
+/// so a member that handles each batch in order keeps the order of each stream (G1).
+final class DeliveryQueue {
+    private static final int BATCH_BYTES = 1 << 20;
+
+    /// A batch that is not answered yet.
+    record InFlight(long generation, long sentAtNanos, List<PendingEvent> events) {}
+
+    private final boolean isShared;
+    private final int batchesMax;
+    private final Deque<PendingEvent> waiting = new ArrayDeque<>();
+    private final SequencedMap<Long, InFlight> inFlight = new LinkedHashMap<>();
+
+    /// The streams in flight; unused with one batch at a time.
+    private final Set<StreamKey> busy = new HashSet<>();
+
+    /// The streams with a failed event, and the time of its next attempt.
+    private final Map<StreamKey, Long> retries = new LinkedHashMap<>();
+
+    private long bytes;
+    private long catchUpBytes;
+
+    /// Whether the last search found nothing to send, and nothing has changed since.
+    private boolean isBlocked;
+
+    DeliveryQueue(boolean isShared, int batchesMax) {
+        this.isShared = isShared;
+        this.batchesMax = isShared ? batchesMax : 1;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    long catchUpBytes() {
+        return catchUpBytes;
+    }
+
+    void add(PendingEvent event) {
+        waiting.add(event);
+        count(event, 1);
+        isBlocked = false;
+    }
+
+    /// Releases the memory of an event that has left the queue.
+    void forget(PendingEvent event) {
+        count(event, -1);
+    }
+
+    private void count(PendingEvent event, int sign) {
+        long change = (long) sign * event.bytes();
+        bytes += change;
+        catchUpBytes += event.isCatchUp ? change : 0;
+    }
+
+    /// {@return the events of the next batch, which is then in flight; empty if none can be sent}
+    List<PendingEvent> send(long id, long generation, int eventsMax, long nowNanos) {
+        if (retries.values().removeIf(at -> nowNanos - at >= 0)) {
+            isBlocked = false;
+        }
+        if (isBlocked || inFlight.size() == batchesMax || waiting.isEmpty()) {
+            return List.of();
+        }
+        // A few events are spread over all free threads of the member.
+        List<PendingEvent> events =
+                take(
+                        Math.min(
+                                eventsMax,
+                                Math.ceilDiv(waiting.size(), batchesMax - inFlight.size())));
+        isBlocked = events.isEmpty();
+        if (!isBlocked) {
+            inFlight.put(id, new InFlight(generation, nowNanos, events));
+            if (batchesMax > 1) {
+                events.forEach(event -> busy.add(event.stream));
+            }
+        }
+        return events;
+    }
+
+    private List<PendingEvent> take(int eventsMax) {
+        List<PendingEvent> taken = new ArrayList<>(eventsMax);
+        List<PendingEvent> passed = new ArrayList<>();
+        for (int size = 0; taken.size() < eventsMax && size < BATCH_BYTES && !waiting.isEmpty(); ) {
+            PendingEvent event = waiting.element();
+            boolean waits =
+                    event.range.isRevoked || isIn(busy, event) || isIn(retries.keySet(), event);
+            // An event that has failed is sent alone.
+            if (waits ? !isShared : event.failures > 0 && !taken.isEmpty()) {
+                break;
+            }
+            (waits ? passed : taken).add(waiting.remove());
+            size += waits ? 0 : event.payload.length;
+            if (!waits && event.failures > 0) {
+                break;
+            }
+        }
+        putBack(passed);
+        return taken;
+    }
+
+    private static boolean isIn(Set<StreamKey> streams, PendingEvent event) {
+        return !streams.isEmpty() && streams.contains(event.stream);
+    }
+
+    @Nullable InFlight inFlight(long id) {
+        return inFlight.get(id);
+    }
+
+    /// Ends a batch. The caller puts back or forgets each of its events.
+    void onAnswered(long id) {
+        InFlight batch = Objects.requireNonNull(inFlight.remove(id));
+        if (batchesMax > 1) {
+            batch.events().forEach(event -> busy.remove(event.stream));
+        }
+        isBlocked = false;
+    }
+
+    /// Lets events be the next ones.
+    void putBack(List<PendingEvent> events) {
+        events.reversed().forEach(waiting::addFirst);
+    }
+
+    /// Holds back a stream, or everything in an exclusive group.
+    void delay(StreamKey stream, long untilNanos) {
+        retries.put(stream, untilNanos);
+    }
+
+    /// Forgets some of the events that wait.
+    void drop(Predicate<PendingEvent> dropped) {
+        waiting.stream().filter(dropped).forEach(this::forget);
+        waiting.removeIf(dropped);
+        isBlocked = false;
+    }
+
+    /// Gives up all batches in flight.
+    void abandon() {
+        inFlight.values().forEach(batch -> putBack(batch.events()));
+        inFlight.clear();
+        retries.clear();
+    }
+
+    /// Visits all events that are not handled.
+    void forEach(Consumer<PendingEvent> action) {
+        waiting.forEach(action);
+        forEachInFlight(action);
+    }
+
+    void forEachInFlight(Consumer<PendingEvent> action) {
+        inFlight.values().forEach(batch -> batch.events().forEach(action));
+    }
+
+    int eventsInFlight() {
+        return inFlight.values().stream().mapToInt(batch -> batch.events().size()).sum();
+    }
+
+    /// {@return the age of the oldest batch in flight; 0 without one}
+    long busyNanos(long nowNanos) {
+        return inFlight.isEmpty() ? 0 : nowNanos - inFlight.firstEntry().getValue().sentAtNanos();
+    }
+
+    /// {@return the time until the next attempt; `Long.MAX_VALUE` if no event has failed}
+    long nanosUntilRetry(long nowNanos) {
+        return retries.values().stream()
+                .mapToLong(at -> at - nowNanos)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+}

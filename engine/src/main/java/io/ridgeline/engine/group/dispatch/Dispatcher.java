@@ -1,0 +1,323 @@
+package io.ridgeline.engine.group.dispatch;
+
+import io.ridgeline.engine.group.Assignment;
+import io.ridgeline.engine.group.Directive;
+import io.ridgeline.engine.group.GroupSettings;
+import io.ridgeline.engine.group.GroupTimings;
+import io.ridgeline.engine.group.Report;
+import io.ridgeline.spi.event.StreamKey;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/// Delivers the events of one member, and reports its progress to the leader. Deterministic, and
+/// not thread-safe.
+///
+/// Its driver passes inputs, and then calls [#step] for as long as that asks for it, and again
+/// after [#nanosUntilStep].
+public final class Dispatcher {
+    /// The time between two reports with news. It delays callers that wait for the group.
+    private static final long NEWS_NANOS = 10_000_000;
+
+    /// The time after which a report counts as lost.
+    private static final long RESEND_NANOS = 250_000_000;
+
+    /// The time without a lease after which the member should try another node.
+    private static final long PATIENCE_NANOS = 2 * GroupTimings.LEASE_NANOS;
+
+    /// The node that the member is connected to.
+    public interface Host {
+        /// {@return the events of the group after an ordinal}
+        ///
+        /// @param streams if not empty, the feed may leave out all others
+        /// @param origin as the leader has stored it
+        EventFeed open(long after, List<StreamKey> streams, ByteBuffer origin);
+
+        /// Sends a message to the leader, which may be lost.
+        void send(Report report);
+
+        /// Sends a batch to the member.
+        void deliver(Batch batch);
+
+        /// Tells the member its share.
+        void onAssigned(Share share);
+
+        /// Ends the member's call. Not called after [Dispatcher#leave].
+        void onEnded(Ending reason);
+
+        /// {@return the memory that the queues of all members may still take; negative if they have
+        /// too much}
+        long freeBytes();
+
+        /// {@return the wall clock, in microseconds since 1970}
+        long micros();
+    }
+
+    /// Opens feeds with the current origin.
+    interface Feeds {
+        EventFeed open(long after, List<StreamKey> streams);
+    }
+
+    /// The wishes of a member.
+    ///
+    /// @param batches the number of batches in flight
+    /// @param batchEvents the size of the first batches
+    /// @param storesPosition whether each assignment waits for [#onResume]
+    public record Options(int batches, int batchEvents, boolean storesPosition) {}
+
+    /// The part of a group that a member has.
+    ///
+    /// @param fraction of the ranges, from 0 to 1
+    public record Share(long generation, double fraction, boolean needsPosition) {}
+
+    /// The reason why a member is removed.
+    public enum Ending {
+        /// The member has sent nothing for too long.
+        SILENT,
+        /// The leader does not know the member, or its group.
+        REMOVED,
+        /// The group has too many members.
+        GROUP_FULL,
+        /// The leader has not answered for a long time.
+        NO_LEADER,
+        /// The member has answered a batch that it does not have in this generation (G3).
+        STALE_ANSWER,
+        /// The member has answered more events than its batch had.
+        INVALID_ANSWER
+    }
+
+    private final Host host;
+    private final Report.Session session;
+    private final MemberRanges ranges;
+    private int batchEvents;
+    private @Nullable Share share;
+    private long term;
+    private long revision;
+    private long leaseEndNanos;
+    private long heardAtNanos;
+    private boolean mayHaveEvents = true;
+    private boolean isLeaving;
+    private boolean isDone;
+
+    // The last report, and the first ones with the latest changes.
+    private long sequence;
+    private long reportedAtNanos;
+    private long reportedChanges;
+    private long reportedParkedChanges;
+    private long progressSequence;
+    private long parkedSequence;
+    private long confirmed;
+    private boolean isAnswered;
+    private boolean isUrgent = true;
+
+    /// @param settings those of the group; only its mode counts
+    public Dispatcher(
+            Host host,
+            Report.Session session,
+            GroupSettings settings,
+            Options options,
+            long nowNanos) {
+        this.host = host;
+        this.session = session;
+        ranges = new MemberRanges(host, settings, options);
+        batchEvents = options.batchEvents();
+        leaseEndNanos = nowNanos;
+        heardAtNanos = nowNanos;
+    }
+
+    /// The member is alive. Call it for each of its messages.
+    public void onHeartbeat(long nowNanos) {
+        heardAtNanos = nowNanos;
+    }
+
+    /// A feed may have further events.
+    public void onEvents() {
+        mayHaveEvents = true;
+    }
+
+    /// Takes the answer to a batch.
+    ///
+    /// @param handled the number of events that were handled, from the first one on
+    /// @param error null unless the next event has failed
+    /// @param nextBatchEvents 0 to keep the size of batches
+    public void onAnswer(
+            long batch,
+            long generation,
+            int handled,
+            @Nullable String error,
+            int nextBatchEvents,
+            long nowNanos) {
+        DeliveryQueue.InFlight sent = ranges.queue().inFlight(batch);
+        if (sent == null || sent.generation() != generation) {
+            end(Ending.STALE_ANSWER);
+        } else if (handled < 0 || handled > sent.events().size() - (error == null ? 0 : 1)) {
+            end(Ending.INVALID_ANSWER);
+        } else {
+            batchEvents = nextBatchEvents > 0 ? nextBatchEvents : batchEvents;
+            ranges.onAnswer(batch, sent.events(), handled, error, nowNanos);
+            // Parking a stream can end a catch-up that the ranges have waited for.
+            mayHaveEvents |= error != null;
+        }
+    }
+
+    /// Takes the position of a member that stores its own.
+    ///
+    /// @param after empty for the checkpoint of the group
+    public void onResume(long generation, OptionalLong after) {
+        ranges.resume(generation, after);
+        share = ranges.share();
+        mayHaveEvents = true;
+    }
+
+    public void onDirective(Directive directive) {
+        switch (directive) {
+            case Directive.NewTerm next -> onTerm(next.term());
+            case Directive.Lease lease -> onLease(lease);
+            case Directive.Removed removed -> {
+                // If an earlier leader says so, the present one may still count on this member.
+                isDone = isLeaving;
+                end(removed.isGroupFull() ? Ending.GROUP_FULL : Ending.REMOVED);
+            }
+        }
+    }
+
+    private void onTerm(long next) {
+        if (next != term) {
+            term = next;
+            confirmed = 0;
+            progressSequence = sequence + 1;
+            parkedSequence = sequence + 1;
+            isUrgent = true;
+        }
+    }
+
+    private void onLease(Directive.Lease lease) {
+        Assignment assignment = lease.assignment();
+        if (lease.term() != term || isLeaving) {
+            return;
+        }
+        if (assignment != null && lease.revision() > revision) {
+            ranges.assign(assignment, revision);
+            revision = lease.revision();
+            mayHaveEvents = true;
+            if (!ranges.share().equals(share)) {
+                share = ranges.share();
+                host.onAssigned(share);
+            }
+        }
+        if (lease.revision() == revision) {
+            long end = lease.sentAtNanos() + GroupTimings.LEASE_NANOS;
+            leaseEndNanos = end - leaseEndNanos > 0 ? end : leaseEndNanos;
+            confirmed = Math.max(confirmed, lease.confirmed());
+            isAnswered |= lease.sentAtNanos() == reportedAtNanos;
+        }
+    }
+
+    private void end(Ending reason) {
+        if (!isLeaving) {
+            leave();
+            host.onEnded(reason);
+        }
+    }
+
+    /// Gives up all ranges, because the member's call has ended. Steps go on until [#isDone].
+    public void leave() {
+        if (!isLeaving) {
+            isLeaving = true;
+            isUrgent = true;
+            ranges.releaseAll();
+        }
+    }
+
+    /// {@return whether the member has left, and nothing remains to tell the leader}
+    public boolean isDone() {
+        return isDone;
+    }
+
+    /// {@return the memory of the events that were read for the member}
+    public long queuedBytes() {
+        return ranges.queue().bytes();
+    }
+
+    /// Reads events, and sends batches and reports.
+    ///
+    /// @return whether another step should follow at once
+    public boolean step(long nowNanos) {
+        if (nowNanos - heardAtNanos >= GroupTimings.MEMBER_TIMEOUT_NANOS) {
+            end(Ending.SILENT);
+        }
+        boolean hasGivenUp = nowNanos - leaseEndNanos >= PATIENCE_NANOS;
+        if (hasGivenUp) {
+            end(Ending.NO_LEADER);
+        }
+        boolean hasRead = false;
+        if (!isLeaving) {
+            // The member should not wait for the read. New events are sent in the next step.
+            sendBatches(nowNanos);
+            if (mayHaveEvents) {
+                long before = queuedBytes();
+                mayHaveEvents = ranges.read();
+                hasRead = queuedBytes() > before;
+            }
+            ranges.releaseDrained();
+        }
+        if (!isDone && nanosUntilReport(nowNanos) <= 0) {
+            report(nowNanos);
+        }
+        isDone |= hasGivenUp;
+        return !isLeaving && (hasRead || (mayHaveEvents && ranges.wantsEvents()));
+    }
+
+    private void sendBatches(long nowNanos) {
+        // Without a lease, other members may have these streams (G1).
+        if (leaseEndNanos - nowNanos > 0) {
+            ranges.send(batchEvents, nowNanos);
+        }
+    }
+
+    /// {@return the time until the next step without an input}
+    public long nanosUntilStep(long nowNanos) {
+        long nanos = nanosUntilReport(nowNanos);
+        if (!isLeaving) {
+            long retry = ranges.queue().nanosUntilRetry(nowNanos);
+            nanos = Math.min(nanos, heardAtNanos + GroupTimings.MEMBER_TIMEOUT_NANOS - nowNanos);
+            nanos = retry > 0 ? Math.min(nanos, retry) : nanos;
+        }
+        return Math.max(0, nanos);
+    }
+
+    private long nanosUntilReport(long nowNanos) {
+        if (isUrgent) {
+            return 0;
+        }
+        boolean hasNews = isAnswered && ranges.changes() != reportedChanges;
+        long pause = hasNews ? NEWS_NANOS : isAnswered ? GroupTimings.REPORT_NANOS : RESEND_NANOS;
+        return reportedAtNanos + pause - nowNanos;
+    }
+
+    private void report(long nowNanos) {
+        sequence++;
+        progressSequence = ranges.changes() == reportedChanges ? progressSequence : sequence;
+        List<Report.Progress> progress =
+                progressSequence > confirmed || isLeaving ? ranges.progress() : List.of();
+        parkedSequence =
+                ranges.parkedChanges() == reportedParkedChanges ? parkedSequence : sequence;
+        reportedChanges = ranges.changes();
+        reportedParkedChanges = ranges.parkedChanges();
+        reportedAtNanos = nowNanos;
+        isAnswered = false;
+        isUrgent = false;
+        host.send(
+                new Report(
+                        session,
+                        term,
+                        sequence,
+                        nowNanos,
+                        revision,
+                        isLeaving,
+                        ranges.activity(nowNanos),
+                        progress,
+                        parkedSequence > confirmed ? ranges.parked() : null));
+    }
+}

@@ -1,0 +1,39 @@
+package io.ridgeline.engine.group.dispatch;
+
+import io.ridgeline.spi.event.StreamKey;
+
+/// An event that was read for a member, and is not handled yet.
+final class PendingEvent {
+    /// The size of this object and its stream's name.
+    private static final int OVERHEAD_BYTES = 192;
+
+    final OwnedRange range;
+    final StreamKey stream;
+    final long version;
+    final long ordinal;
+    final byte[] payload;
+
+    /// Whether its range has passed it while its stream was parked.
+    final boolean isCatchUp;
+
+    int failures;
+
+    PendingEvent(
+            OwnedRange range,
+            StreamKey stream,
+            long version,
+            long ordinal,
+            byte[] payload,
+            boolean isCatchUp) {
+        this.range = range;
+        this.stream = stream;
+        this.version = version;
+        this.ordinal = ordinal;
+        this.payload = payload;
+        this.isCatchUp = isCatchUp;
+    }
+
+    int bytes() {
+        return payload.length + OVERHEAD_BYTES;
+    }
+}

@@ -1,0 +1,274 @@
+package io.ridgeline.engine.group.leader;
+
+import io.ridgeline.engine.group.Assignment;
+import io.ridgeline.engine.group.GroupSettings;
+import io.ridgeline.engine.group.ParkedStream;
+import io.ridgeline.spi.event.StreamKey;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.stream.Stream;
+
+/// The leader's state of one group, and the commands that change it. A change must not be shown to
+/// anybody before [GroupLeader#flush].
+public final class Group {
+    /// The listener for changes, and the source of revisions.
+    interface Context {
+        /// {@return a time in microseconds that never falls, even when the leader changes}
+        long micros();
+
+        /// The members or their assignments have changed, which must be stored at once.
+        void onRevised(Group group);
+
+        /// The progress has changed.
+        ///
+        /// @param isWorthStoring whether the next checkpoint should include it
+        void onProgress(Group group, boolean isWorthStoring);
+    }
+
+    private final Context context;
+    private final String name;
+    private final long id;
+    private final ParkedStreams parked = new ParkedStreams();
+    final List<HashRange> ranges;
+
+    /// By session, the oldest first.
+    final SequencedMap<Long, GroupMember> members = new LinkedHashMap<>();
+
+    GroupSettings settings;
+    ByteBuffer origin = ByteBuffer.allocate(0);
+    String pauseReason = "";
+    long revision;
+    long replayUntil = -1;
+    long handledEvents;
+    long failures;
+
+    /// The number of times that checkpoints went back in this term.
+    int rewinds;
+
+    /// The checkpoints at one moment.
+    ///
+    /// @param after the checkpoint of each range
+    public record Checkpoints(
+            GroupSettings settings, ByteBuffer origin, List<Long> after, int rewinds) {
+        /// {@return whether an event is at or below the checkpoint of its range}
+        public boolean cover(StreamKey stream, long ordinal) {
+            return ordinal <= after.get(settings.rangeOf(stream));
+        }
+
+        /// {@return the lowest checkpoint}
+        public long lowest() {
+            return Collections.min(after);
+        }
+    }
+
+    Group(Context context, String name, long id, GroupSettings settings) {
+        this.context = context;
+        this.name = name;
+        this.id = id;
+        this.settings = settings;
+        ranges = Stream.generate(HashRange::new).limit(settings.ranges()).toList();
+        ranges.forEach(range -> range.after = -1);
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /// {@return a number that no earlier group of this name had}
+    public long id() {
+        return id;
+    }
+
+    public GroupSettings settings() {
+        return settings;
+    }
+
+    public ParkedStreams parked() {
+        return parked;
+    }
+
+    /// {@return the members, the oldest first}
+    public Collection<GroupMember> members() {
+        return Collections.unmodifiableCollection(members.values());
+    }
+
+    /// {@return the reason for a pause; empty if there is none}
+    public String pauseReason() {
+        return pauseReason;
+    }
+
+    /// {@return whether it has as many parked streams as it may (G7)}
+    public boolean isStopped() {
+        return parked.parkedCount() >= settings.parkedMax();
+    }
+
+    /// {@return the number of events that were handled in this term}
+    public long handledEvents() {
+        return handledEvents;
+    }
+
+    /// {@return the number of failed attempts in this term}
+    public long failures() {
+        return failures;
+    }
+
+    /// {@return the ordinal up to which all events are handled, or belong to parked streams}
+    public long checkpoint() {
+        long lowest = Long.MAX_VALUE;
+        for (HashRange range : ranges) {
+            lowest = Math.min(lowest, range.after);
+        }
+        return lowest;
+    }
+
+    public Checkpoints checkpoints() {
+        return new Checkpoints(
+                settings, origin, ranges.stream().map(range -> range.after).toList(), rewinds);
+    }
+
+    /// {@return the ranges that a member has not released}
+    public List<Assignment.Range> rangesOf(GroupMember member) {
+        List<Assignment.Range> owned = new ArrayList<>();
+        for (int index = 0; index < ranges.size(); index++) {
+            HashRange range = ranges.get(index);
+            if (range.owner == member.session) {
+                owned.add(
+                        new Assignment.Range(
+                                index,
+                                range.generation,
+                                range.hold != HashRange.Hold.HELD,
+                                range.after,
+                                range.handled));
+            }
+        }
+        return owned;
+    }
+
+    Assignment assignmentOf(GroupMember member) {
+        return new Assignment(
+                settings,
+                origin,
+                replayUntil,
+                rangesOf(member),
+                parked.all().values().stream()
+                        .filter(each -> rangeOf(each).owner == member.session)
+                        .toList());
+    }
+
+    HashRange rangeOf(ParkedStream stream) {
+        return ranges.get(settings.rangeOf(stream.stream()));
+    }
+
+    /// {@return whether all events up to an ordinal are handled, except in streams that wait for an
+    /// operator (G9)}
+    public boolean hasHandled(long ordinal) {
+        return checkpoint() >= ordinal
+                && parked.all().values().stream()
+                        .allMatch(each -> each.isParked() || each.after() >= ordinal);
+    }
+
+    /// Passes a stretch of the log without events to handle (G8).
+    ///
+    /// @param searched these cover every event of the group up to the ordinal
+    /// @param isWorthStoring false to store it only with other progress (G10)
+    public void onNoEventsUpTo(long ordinal, Checkpoints searched, boolean isWorthStoring) {
+        if (searched.rewinds() == rewinds && ordinal > checkpoint()) {
+            ranges.forEach(range -> range.after = Math.max(range.after, ordinal));
+            context.onProgress(this, isWorthStoring);
+        }
+    }
+
+    /// Changes the treatment of failures.
+    public void setRetries(int attempts, int backoffMillis, int parkedMax) {
+        settings =
+                new GroupSettings(
+                        settings.isShared(),
+                        settings.selection(),
+                        attempts,
+                        backoffMillis,
+                        parkedMax);
+        revise();
+    }
+
+    /// Revokes all ranges until [#resume].
+    ///
+    /// @param reason not empty
+    public void pause(String reason) {
+        pauseReason = reason;
+        revise();
+    }
+
+    public void resume() {
+        pauseReason = "";
+        revise();
+    }
+
+    /// Moves all checkpoints, and forgets the parked streams.
+    ///
+    /// @param newOrigin further events to leave out, which only the runtime understands
+    public void reset(long after, ByteBuffer newOrigin) {
+        origin = newOrigin;
+        rewinds++;
+        // An event that was never handled must not count as replayed.
+        long passed =
+                parked.all().values().stream()
+                        .mapToLong(ParkedStream::after)
+                        .reduce(checkpoint(), Math::min);
+        replayUntil = Math.max(replayUntil, passed);
+        List.copyOf(parked.all().keySet()).forEach(parked::remove);
+        for (HashRange range : ranges) {
+
+            range.after = after;
+            range.handled = List.of();
+            if (range.hold != HashRange.Hold.FREE) {
+                range.hold = HashRange.Hold.VOID;
+            }
+        }
+        revise();
+    }
+
+    /// Lets parked streams go on.
+    ///
+    /// @param skips whether their failed events are left out
+    public void unpark(List<ParkedStream> streams, boolean skips) {
+        long next = nextRevision();
+        ParkedStream.State state =
+                skips ? ParkedStream.State.SKIPPING : ParkedStream.State.RETRYING;
+        streams.forEach(stream -> parked.put(stream.continued(state, next)));
+        revise(next);
+    }
+
+    /// Removes a member, whose ranges are free at once.
+    void remove(long session) {
+        if (members.remove(session) != null) {
+            ranges.stream().filter(range -> range.owner == session).forEach(HashRange::free);
+            revise();
+        }
+    }
+
+    /// Begins a revision, and reassigns ranges if necessary.
+    void revise() {
+        revise(nextRevision());
+    }
+
+    private void revise(long next) {
+        revision = next;
+        boolean runs = pauseReason.isEmpty() && !isStopped();
+        RangeAssignor.assign(ranges, runs ? members.keySet() : List.of(), revision);
+        context.onRevised(this);
+    }
+
+    /// Revisions follow the time, so that they also rise after a restore or a deletion (G3).
+    private long nextRevision() {
+        return Math.max(revision + 1, context.micros());
+    }
+
+    void onProgress() {
+        context.onProgress(this, true);
+    }
+}

@@ -1,0 +1,40 @@
+package io.ridgeline.engine.group.leader;
+
+import io.ridgeline.engine.group.Report;
+import io.ridgeline.spi.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/// A member, as the leader knows it.
+public final class GroupMember {
+    final long session;
+    private final String name;
+
+    // From the last report in this term.
+    long sequence;
+    long sentAtNanos;
+    long revision;
+    long confirmed;
+    long expiresAtNanos;
+    @Nullable NodeId node;
+    Report.Activity activity = Report.Activity.NONE;
+
+    GroupMember(long session, String name) {
+        this.session = session;
+        this.name = name;
+    }
+
+    /// {@return the name for operators}
+    public String name() {
+        return name;
+    }
+
+    /// {@return the node of its dispatcher; null until it has reported in this term}
+    public @Nullable NodeId node() {
+        return node;
+    }
+
+    /// {@return its work, as of its last report}
+    public Report.Activity activity() {
+        return activity;
+    }
+}
