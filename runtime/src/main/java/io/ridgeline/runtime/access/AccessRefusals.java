@@ -38,6 +38,15 @@ public final class AccessRefusals {
                 Map.of("user", user, "stream", stream));
     }
 
+    /// {@return the error for a consumer group that selects streams which a user may not access}
+    static Refusal forbiddenGroup(String user, String group) {
+        return Refusal.of(
+                ErrorCode.PERMISSION_DENIED,
+                "user %s may not use group %s, which selects streams outside the user's prefixes"
+                        .formatted(user, group),
+                Map.of("user", user, "group", group));
+    }
+
     /// {@return the error for a login that the node cannot check at the moment}
     public static Refusal cannotCheck(String reason) {
         return Refusal.of(ErrorCode.NOT_READY, "cannot check the login: " + reason + "; try again");

@@ -74,7 +74,7 @@ public final class CallAccess {
 
     /// {@return whether the call may see an event}
     public boolean canSee(Events event) {
-        return !event.stream().equals(InternalStreams.SCHEMAS)
+        return !InternalStreams.contains(event.stream())
                 && StreamPrefixes.match(user.streamPrefixes(), event);
     }
 
@@ -95,6 +95,11 @@ public final class CallAccess {
         if (!user.mayAccess(stream)) {
             throw new RefusedException(refuse(stream));
         }
+    }
+
+    /// {@return the error for a consumer group that selects streams beyond those of the user}
+    public Refusal refuseGroup(String group) {
+        return deny(AccessRefusals.forbiddenGroup(user.name(), group));
     }
 
     /// Checks that the user has any role.

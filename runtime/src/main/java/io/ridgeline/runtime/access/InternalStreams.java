@@ -6,5 +6,13 @@ public final class InternalStreams {
     /// The stream of the schema registry, and its partition key.
     public static final String SCHEMAS = "$schemas";
 
+    /// The stream of the consumer groups, and its partition key.
+    public static final String GROUPS = "$groups";
+
     private InternalStreams() {}
+
+    /// {@return whether a stream is one of these}
+    public static boolean contains(String stream) {
+        return stream.equals(SCHEMAS) || stream.equals(GROUPS);
+    }
 }

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.access;
 
 import io.grpc.MethodDescriptor;
 import io.ridgeline.api.v1.AdminGrpc;
+import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.SchemaRegistryGrpc;
 import java.util.Optional;
@@ -18,13 +19,18 @@ final class MethodRights {
                     EventStoreGrpc.getAppendStreamMethod(),
                     EventStoreGrpc.getAppendAcrossMethod());
 
-    /// Clients need the first two to find the nodes. The third checks itself that its user has a
-    /// role.
+    /// Clients need the first two to find the nodes. The others check themselves that their user
+    /// has a role.
     private static final Set<String> OPEN_TO_ALL_USERS =
             names(
                     EventStoreGrpc.getGetRoutingMethod(),
                     AdminGrpc.getGetStatusMethod(),
-                    SchemaRegistryGrpc.getListSchemasMethod());
+                    SchemaRegistryGrpc.getListSchemasMethod(),
+                    ConsumerGroupsGrpc.getCreateGroupMethod(),
+                    ConsumerGroupsGrpc.getListGroupsMethod(),
+                    ConsumerGroupsGrpc.getGetGroupMethod(),
+                    ConsumerGroupsGrpc.getListParkedStreamsMethod(),
+                    ConsumerGroupsGrpc.getAwaitGroupMethod());
 
     private MethodRights() {}
 
@@ -41,6 +47,10 @@ final class MethodRights {
                             WRITES.contains(name) ? Permission.WRITE : Permission.READ;
                     case AdminGrpc.SERVICE_NAME, SchemaRegistryGrpc.SERVICE_NAME ->
                             Permission.OPERATE;
+                    case ConsumerGroupsGrpc.SERVICE_NAME ->
+                            name.equals(ConsumerGroupsGrpc.getConsumeMethod().getFullMethodName())
+                                    ? Permission.READ
+                                    : Permission.OPERATE;
                     default -> Permission.MANAGE_USERS;
                 });
     }

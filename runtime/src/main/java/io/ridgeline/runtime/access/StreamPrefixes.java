@@ -14,7 +14,7 @@ public final class StreamPrefixes {
     }
 
     /// {@return whether a stream begins with one of the prefixes, or there are none}
-    static boolean match(List<String> prefixes, String stream) {
+    public static boolean match(List<String> prefixes, String stream) {
         if (prefixes.isEmpty()) {
             return true;
         }

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.append;
 
+import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.StreamCondition;
@@ -10,6 +11,7 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
@@ -47,12 +49,45 @@ public final class InternalAppend {
                         List.of(),
                         ByteBuffer.allocate(0),
                         data);
+        return execute(
+                context,
+                partition,
+                Transaction.of(stream.partitionKey(), List.of(event)),
+                List.of(expected),
+                unknown);
+    }
+
+    /// Deletes the events of a stream up to a version, and blocks until that is confirmed.
+    ///
+    /// @param unknown the error for an unknown outcome
+    /// @throws RefusedException if it fails, or if its outcome is unknown
+    public static void trim(
+            NodeContext context,
+            Partition partition,
+            StreamKey stream,
+            long lastVersion,
+            Refusal unknown) {
+        long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+        execute(
+                context,
+                partition,
+                new Trim(stream, lastVersion, 0).toTransaction(UUID.randomUUID(), nowMicros),
+                List.of(),
+                unknown);
+    }
+
+    private static boolean execute(
+            NodeContext context,
+            Partition partition,
+            Transaction transaction,
+            List<AppendCondition> conditions,
+            Refusal unknown) {
         CompletableFuture<AppendResult> answer = new CompletableFuture<>();
         ExecuteTransaction request =
                 new ExecuteTransaction(
                         partition.id(),
-                        Transaction.of(stream.partitionKey(), List.of(event)),
-                        List.of(expected),
+                        transaction,
+                        conditions,
                         System.nanoTime() + TIMEOUT_NANOS,
                         0,
                         List.of(),

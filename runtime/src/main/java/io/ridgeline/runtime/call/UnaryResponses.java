@@ -37,7 +37,8 @@ public final class UnaryResponses {
         }
     }
 
-    private static Refusal refusal(Throwable failure) {
+    /// {@return the error for the caller of work that has failed}
+    public static Refusal refusal(Throwable failure) {
         return switch (failure) {
             case CompletionException wrapper when wrapper.getCause() != null ->
                     refusal(wrapper.getCause());

@@ -22,7 +22,13 @@ public enum PeerMessageType {
     /// A request for a page or the state of a partition that a node lacks, or its answer.
     FETCH(0x46),
     /// Changed states of the partitions that a node fetches.
-    VIEWS(0x56);
+    VIEWS(0x56),
+    /// A request to the leader of the consumer groups, or its answer.
+    GROUP_REQUEST(0x47),
+    /// The report of a member of a consumer group.
+    GROUP_REPORT(0x48),
+    /// The leader's answer to such reports.
+    GROUP_DIRECTIVE(0x49);
 
     private static final @Nullable PeerMessageType[] BY_BYTE = new PeerMessageType[256];
 

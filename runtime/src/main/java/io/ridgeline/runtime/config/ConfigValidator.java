@@ -67,12 +67,8 @@ final class ConfigValidator {
                                 url,
                                 "a URL such as http://collector:4317"));
         size("scrub.rate", config.scrub().rate(), 0, 1_024 * MEBIBYTE);
-        Duration pause = config.scrub().pause();
-        require(
-                pause.toSeconds() > 0 && pause.toDays() <= 365,
-                "scrub.pause",
-                pause.toString(),
-                "1s to 365d");
+        upToAYear("scrub.pause", config.scrub().pause());
+        upToAYear("groups.history", config.groups().history());
         require(
                 LEVELS.contains(config.log().level()),
                 "log.level",
@@ -306,5 +302,13 @@ final class ConfigValidator {
         if (!holds) {
             throw new ConfigurationException("ridgeline." + key, value, expected);
         }
+    }
+
+    private static void upToAYear(String key, Duration value) {
+        require(
+                value.toSeconds() > 0 && value.toDays() <= 365,
+                key,
+                value.toString(),
+                "1s to 365d");
     }
 }

@@ -117,6 +117,9 @@ public interface RidgelineConfig {
     /// The continuous verification of the data of this node.
     Scrub scrub();
 
+    /// Consumer groups.
+    Groups groups();
+
     /// The schemas of events.
     Schema schema();
 
@@ -213,6 +216,14 @@ public interface RidgelineConfig {
         /// The time before the first pass over the data, and between two passes; 1 s to 365 days.
         @WithDefault("1h")
         Duration pause();
+    }
+
+    /// Consumer groups.
+    interface Groups {
+        /// The time for which old checkpoints are kept; 1 s to 365 days. A restore to a time needs
+        /// those of that time, so keep it above the interval between backups.
+        @WithDefault("2d")
+        Duration history();
     }
 
     /// The web console.

@@ -45,7 +45,7 @@ public final class PeerMessages {
     }
 
     /// {@return false if the message was dropped}
-    boolean send(NodeId to, Lane lane, ByteBuffer message) {
+    public boolean send(NodeId to, Lane lane, ByteBuffer message) {
         Transport attached = transport;
         if (attached == null) {
             return false;

@@ -33,7 +33,8 @@ public final class PeerRequests<A> {
 
     private static final int ANSWERS_MAX = 16;
 
-    /// The work for a request. It runs on a thread of its own, and may block.
+    /// The work for a request. Unless a [Responder] gives it, it runs on a thread of its own, and
+    /// may block.
     public interface Answer {
         /// Writes the answer.
         ///
@@ -42,14 +43,21 @@ public final class PeerRequests<A> {
         boolean write(ByteWriter out);
     }
 
+    /// Answers requests without a thread of their own.
+    public interface Responder {
+        /// Takes a request, and must not block.
+        ///
+        /// @param reply sends the answer; to be called at most once, by any thread
+        void onRequest(ByteReader in, Consumer<Answer> reply);
+    }
+
     private final NodeId self;
     private final PeerMessages messages;
     private final PeerMessageType type;
     private final Lane lane;
-    private final Function<ByteReader, Answer> onRequest;
+    private final Responder responder;
     private final BiFunction<NodeId, ByteReader, A> decodeAnswer;
     private final Map<Long, CompletableFuture<A>> awaited = new ConcurrentHashMap<>();
-    private final Semaphore answering;
 
     /// Registers the receiver of a type.
     ///
@@ -71,14 +79,41 @@ public final class PeerRequests<A> {
             int answersMax,
             Function<ByteReader, Answer> onRequest,
             BiFunction<NodeId, ByteReader, A> decodeAnswer) {
-        answering = new Semaphore(answersMax);
+        this(context, type, lane, inThreads(answersMax, onRequest), decodeAnswer);
+    }
+
+    /// Registers a receiver that limits its requests itself.
+    public PeerRequests(
+            NodeContext context,
+            PeerMessageType type,
+            Lane lane,
+            Responder responder,
+            BiFunction<NodeId, ByteReader, A> decodeAnswer) {
         this.self = context.self();
         this.messages = context.peerMessages();
         this.type = type;
         this.lane = lane;
-        this.onRequest = onRequest;
+        this.responder = responder;
         this.decodeAnswer = decodeAnswer;
         messages.register(type, this::onMessage);
+    }
+
+    private static Responder inThreads(int answersMax, Function<ByteReader, Answer> onRequest) {
+        Semaphore answering = new Semaphore(answersMax);
+        return (in, reply) -> {
+            Answer work = onRequest.apply(in);
+            Answer releasing =
+                    out -> {
+                        try {
+                            return work.write(out);
+                        } finally {
+                            answering.release();
+                        }
+                    };
+            if (answering.tryAcquire()) {
+                Threads.start("peer-request", () -> reply.accept(releasing));
+            }
+        };
     }
 
     /// {@return the answer of a node, which may be this one} Fails with [RefusedException] if the
@@ -103,10 +138,7 @@ public final class PeerRequests<A> {
         long id = in.u64();
         CompletableFuture<A> answer = awaited.get(id);
         if (kind == REQUEST) {
-            Answer work = onRequest.apply(in);
-            if (answering.tryAcquire()) {
-                Threads.start("peer-request", () -> answer(from, id, work));
-            }
+            responder.onRequest(in, work -> answer(from, id, work));
         } else if (kind == ANSWER && answer != null) {
             answer.complete(decodeAnswer.apply(from, in));
         } else if (kind == REFUSAL && answer != null) {
@@ -123,8 +155,6 @@ public final class PeerRequests<A> {
         } catch (RefusedException e) {
             out = header(REFUSAL, id);
             out.string(e.refusal().message());
-        } finally {
-            answering.release();
         }
         boolean _ = send(to, out);
     }

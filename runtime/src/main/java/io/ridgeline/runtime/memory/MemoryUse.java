@@ -11,6 +11,8 @@ public enum MemoryUse {
     PEER_MESSAGES(Kind.HEAP, 4),
     /// Pages that reads of several partitions keep between their steps.
     READ_AHEAD(Kind.HEAP, 1),
+    /// Events that were read for the members of consumer groups, and are not handled yet.
+    GROUPS(Kind.HEAP, 2),
     /// Requests that have not arrived completely.
     REQUESTS(Kind.DIRECT, 8),
     /// Responses that clients have not read yet.

@@ -11,6 +11,7 @@ import io.ridgeline.runtime.command.OperatorCommands;
 import io.ridgeline.runtime.command.ShardCommands;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.group.GroupService;
 import io.ridgeline.runtime.layout.LayoutCalls;
 import io.ridgeline.runtime.memory.MemoryBudget;
 import io.ridgeline.runtime.memory.MemoryShare;
@@ -50,7 +51,8 @@ public record Features(
         RepairCalls repairs,
         Scrubber scrubber,
         LayoutCalls layouts,
-        BackupCalls backups) {
+        BackupCalls backups,
+        GroupService groups) {
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(10);
 
     /// @param versions the versions that another node speaks; empty if unknown
@@ -95,7 +97,9 @@ public record Features(
                 new RepairCalls(commands),
                 new Scrubber(config.scrub().rate().asLongValue(), config.scrub().pause()),
                 new LayoutCalls(context, monitoringQueries),
-                new BackupCalls(context, reads, commands));
+                new BackupCalls(context, reads, commands),
+                new GroupService(
+                        context, reads, memory.share(MemoryUse.GROUPS), config.groups().history()));
     }
 
     /// Adds a partition of clients, before its loop serves it.
@@ -103,6 +107,7 @@ public record Features(
         subscriptions.open().addPartition(partition);
         reads.addPartition(partition);
         appends.addPartition(partition);
+        groups.addPartition(partition);
     }
 
     /// Refuses new requests, and ends subscriptions and all work in the background.
@@ -110,6 +115,7 @@ public record Features(
         context.markStopping();
         scrubber.stop();
         backups.stop();
+        groups.stop();
         context.threads().stopTimers();
         users.close();
         reads.stop();

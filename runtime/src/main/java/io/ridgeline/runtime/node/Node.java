@@ -320,6 +320,7 @@ public final class Node {
         }
         started.onRejected(action::accept);
         features.schemas().start();
+        features.groups().start();
         features.scrubber()
                 .start(
                         context.threads(),

@@ -70,6 +70,17 @@ public final class InternalStreamReader {
                 ReadIndex.UpTo.of(CallReadIndexes.readable(partitions.owner())));
     }
 
+    /// {@return the version that the next event gets}
+    ///
+    /// @throws RefusedException if the replica cannot be read
+    public long nextVersion() {
+        try {
+            return partitions.nextVersion(stream, end.index());
+        } catch (StorageException e) {
+            throw new RefusedException(Refusal.storageFailed(e));
+        }
+    }
+
     /// {@return the next events from a version on; empty at the end}
     ///
     /// @param bytesMax the size after which to stop

@@ -126,6 +126,11 @@ public final class ReadService {
                 : anywhere;
     }
 
+    /// {@return a scope with all partitions, even those that only other nodes have}
+    public ReadScope scope() {
+        return scope(false);
+    }
+
     /// {@return the listener for a `ReadStream` call}
     public ServerCall.Listener<ReadStreamRequest> readStream(
             ServerCall<ReadStreamRequest, EncodedMessage> call,

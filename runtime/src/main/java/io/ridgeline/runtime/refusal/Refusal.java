@@ -162,14 +162,15 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
                     CONDITION_TOO_WIDE,
                     UPGRADE_REQUIRED,
                     WRONG_CLUSTER,
-                    COMMAND_REFUSED, GROUP_BLOCKED,
+                    COMMAND_REFUSED,
+                    GROUP_BLOCKED,
                     SCHEMA_INCOMPATIBLE,
                     WOULD_LOSE_REDUNDANCY ->
                     Status.Code.FAILED_PRECONDITION;
             case EVENT_ID_CONFLICT -> Status.Code.ALREADY_EXISTS;
             case INVALID_REQUEST, TOO_LARGE, SCHEMA_MISMATCH -> Status.Code.INVALID_ARGUMENT;
             case NOT_FOUND -> Status.Code.NOT_FOUND;
-case ASSIGNMENT_LOST -> Status.Code.ABORTED;
+            case ASSIGNMENT_LOST -> Status.Code.ABORTED;
             case NOT_COORDINATOR,
                     LOCKED,
                     NOT_REPLICA,

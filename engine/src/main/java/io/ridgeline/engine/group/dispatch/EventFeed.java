@@ -8,6 +8,8 @@ import java.util.function.Supplier;
 public interface EventFeed {
     /// Receives events.
     interface Sink {
+        /// Takes the next event.
+        ///
         /// @param payload encodes the event for the member; valid only during the call
         /// @return false to pause
         boolean accept(StreamKey stream, long version, long ordinal, Supplier<byte[]> payload);

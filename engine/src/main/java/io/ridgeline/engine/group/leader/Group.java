@@ -47,7 +47,6 @@ public final class Group {
     long handledEvents;
     long failures;
 
-    /// The number of times that checkpoints went back in this term.
     int rewinds;
 
     /// The checkpoints at one moment.
@@ -124,6 +123,11 @@ public final class Group {
             lowest = Math.min(lowest, range.after);
         }
         return lowest;
+    }
+
+    /// {@return the number of times that checkpoints went back in this term}
+    public int rewinds() {
+        return rewinds;
     }
 
     public Checkpoints checkpoints() {

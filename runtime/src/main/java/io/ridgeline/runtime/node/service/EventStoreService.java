@@ -5,12 +5,9 @@ import com.google.protobuf.Parser;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Deadline;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCalls;
 import io.quarkus.grpc.GrpcService;
 import io.ridgeline.api.v1.EventStoreGrpc;
@@ -31,10 +28,7 @@ import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.read.ReadScope;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.subscribe.SubscribeService;
-import io.ridgeline.runtime.wire.ByteArrayMarshaller;
 import io.ridgeline.runtime.wire.EncodedMessage;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// The gRPC service for clients.
@@ -124,35 +118,5 @@ public final class EventStoreService implements BindableService {
         Deadline deadline = Context.current().getDeadline();
         long left = deadline == null ? YEAR_NANOS : deadline.timeRemaining(TimeUnit.NANOSECONDS);
         return System.nanoTime() + Math.min(left, YEAR_NANOS);
-    }
-
-    /// Builds the service definition. Its descriptor must contain the same method objects that are
-    /// bound.
-    private static final class DefinitionBuilder {
-        private final ServiceDescriptor.Builder descriptor;
-        private final List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
-
-        DefinitionBuilder(ServiceDescriptor generated) {
-            descriptor =
-                    ServiceDescriptor.newBuilder(generated.getName())
-                            .setSchemaDescriptor(generated.getSchemaDescriptor());
-        }
-
-        void bind(
-                MethodDescriptor<?, ?> generated,
-                ServerCallHandler<byte[], EncodedMessage> handler) {
-            MethodDescriptor<byte[], EncodedMessage> method =
-                    generated.toBuilder(ByteArrayMarshaller.MARSHALLER, EncodedMessage.MARSHALLER)
-                            .build();
-            descriptor.addMethod(method);
-            methods.add(ServerMethodDefinition.create(method, handler));
-        }
-
-        ServerServiceDefinition build() {
-            ServerServiceDefinition.Builder builder =
-                    ServerServiceDefinition.builder(descriptor.build());
-            methods.forEach(builder::addMethod);
-            return builder.build();
-        }
     }
 }

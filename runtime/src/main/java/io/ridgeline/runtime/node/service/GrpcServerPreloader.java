@@ -3,6 +3,7 @@ package io.ridgeline.runtime.node.service;
 import io.quarkus.arc.Arc;
 import io.quarkus.runtime.annotations.Recorder;
 import io.ridgeline.api.v1.AdminGrpc;
+import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.SchemaRegistryGrpc;
 import io.ridgeline.api.v1.UsersGrpc;
@@ -18,5 +19,6 @@ public class GrpcServerPreloader {
         AdminGrpc.getServiceDescriptor();
         SchemaRegistryGrpc.getServiceDescriptor();
         UsersGrpc.getServiceDescriptor();
+        ConsumerGroupsGrpc.getServiceDescriptor();
     }
 }

@@ -68,7 +68,8 @@ public final class EventFilter {
         return types.contains(type);
     }
 
-    boolean matches(Events event) {
+    /// {@return whether an event satisfies all criteria}
+    public boolean matches(Events event) {
         return StreamPrefixes.match(streamPrefixes, event)
                 && event.createdMicros() >= createdFromMicros
                 && query.matches(event)

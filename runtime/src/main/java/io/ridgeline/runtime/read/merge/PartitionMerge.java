@@ -207,6 +207,16 @@ public final class PartitionMerge implements AutoCloseable {
         }
     }
 
+    /// Makes an ordered merge wait until a time is closed, even if it has no event to deliver.
+    public void awaitClosing(long time) {
+        merge.awaitClosing(time);
+    }
+
+    /// {@return the ordinal up to which an ordered, forward merge has passed all events}
+    public long reached() {
+        return merge.reached();
+    }
+
     /// {@return the time for which the merge has waited for one closed time; 0 if it does not wait}
     public long waitedNanos() {
         return awaited < 0 ? 0 : System.nanoTime() - waitingSince;

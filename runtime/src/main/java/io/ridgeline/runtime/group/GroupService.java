@@ -1,0 +1,381 @@
+package io.ridgeline.runtime.group;
+
+import static io.ridgeline.runtime.group.leader.GroupRefusals.requireAtMost;
+
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.grpc.Context;
+import io.grpc.ServerCall;
+import io.ridgeline.api.v1.AwaitGroupRequest;
+import io.ridgeline.api.v1.AwaitGroupResponse;
+import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.api.v1.CreateGroupRequest;
+import io.ridgeline.api.v1.DeleteGroupRequest;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.GetGroupRequest;
+import io.ridgeline.api.v1.GroupChange;
+import io.ridgeline.api.v1.GroupStatus;
+import io.ridgeline.api.v1.ListGroupsRequest;
+import io.ridgeline.api.v1.ListGroupsResponse;
+import io.ridgeline.api.v1.ListParkedStreamsRequest;
+import io.ridgeline.api.v1.ListParkedStreamsResponse;
+import io.ridgeline.api.v1.ParkedSelection;
+import io.ridgeline.api.v1.ParkedStreamsChange;
+import io.ridgeline.api.v1.PauseGroupRequest;
+import io.ridgeline.api.v1.ResetGroupRequest;
+import io.ridgeline.api.v1.ResumeGroupRequest;
+import io.ridgeline.api.v1.RetryParkedStreamsRequest;
+import io.ridgeline.api.v1.SkipParkedEventsRequest;
+import io.ridgeline.engine.group.GroupSettings;
+import io.ridgeline.engine.group.leader.Group;
+import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.call.UnaryResponses;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.group.feed.GroupOrigin;
+import io.ridgeline.runtime.group.feed.GroupPlaces;
+import io.ridgeline.runtime.group.feed.GroupSelection;
+import io.ridgeline.runtime.group.feed.LagSearch;
+import io.ridgeline.runtime.group.feed.NewEventWatcher;
+import io.ridgeline.runtime.group.leader.LeaderLink;
+import io.ridgeline.runtime.group.leader.LeaderRequest;
+import io.ridgeline.runtime.group.leader.LeaderRequest.Kind;
+import io.ridgeline.runtime.group.member.MemberDependencies;
+import io.ridgeline.runtime.group.member.Members;
+import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.wire.EncodedMessage;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/// The entry point for consumer groups. It checks requests and turns their places into ordinals,
+/// and the leader does the rest. Thread-safe.
+///
+/// Methods throw [RefusedException], or fail with it.
+public final class GroupService {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
+    private static final int DEFAULT_AWAIT_MILLIS = 10_000;
+    private static final int AWAIT_MILLIS_MAX = 3_600_000;
+    private static final int ATTEMPTS_MAX = 1_000_000;
+    private static final int STREAMS_MAX = 1_000;
+    private static final int REQUESTS_MAX = 10_000;
+
+    private final NodeContext context;
+    private final ReadService reads;
+    private final NewEventWatcher watcher;
+    private final GroupPlaces places;
+    private final Members members = new Members();
+    private final LeaderLink leader;
+    private final MemberDependencies forMembers;
+    private final Executor lookups;
+    private final Semaphore requests = new Semaphore(REQUESTS_MAX);
+
+    /// @param memory for the events of all members
+    /// @param history the time for which old checkpoints are kept
+    public GroupService(
+            NodeContext context, ReadService reads, MemoryShare memory, Duration history) {
+        this.context = context;
+        this.reads = reads;
+        watcher = new NewEventWatcher(context, reads);
+        places = new GroupPlaces(context, reads);
+        leader = new LeaderLink(context, reads, watcher, history, members::onDirective);
+        lookups = context.threads().pool("group-request", 4);
+        forMembers =
+                new MemberDependencies(
+                        context,
+                        reads,
+                        watcher,
+                        places,
+                        leader,
+                        context.threads().timer("group-members"),
+                        memory,
+                        this::admit);
+    }
+
+    /// Adds a partition of clients, before its loop serves it.
+    public void addPartition(Partition partition) {
+        watcher.addPartition(partition);
+    }
+
+    /// Begins the work in the background, once the node has opened its partitions.
+    public void start() {
+        leader.loop().start();
+    }
+
+    /// Ends the calls of all members.
+    public void stop() {
+        members.stop();
+    }
+
+    /// {@return the groups as of the last second, without their members; empty unless this node
+    /// leads them}
+    public List<GroupStatus> ledGroups() {
+        return leader.loop().statuses();
+    }
+
+    /// {@return the listener for a `Consume` call}
+    public ServerCall.Listener<ConsumeRequest> consume(
+            ServerCall<ConsumeRequest, EncodedMessage> call) {
+        try {
+            return members.consume(call, forMembers);
+        } catch (RefusedException e) {
+            e.refusal().end(call::close);
+            return new ServerCall.Listener<>() {};
+        }
+    }
+
+    private CompletableFuture<MemberDependencies.Admission> admit(
+            ConsumeRequest.Join join, CallAccess caller) {
+        if (join.hasCreate()) {
+            return sendCreate(
+                            join.getCreate().toBuilder().setGroup(join.getGroup()).build(), caller)
+                    .thenApply(answer ->
+                            new MemberDependencies.Admission(
+                                    answer.groupId(), answer.as(GroupChange.parser()).getStatus()));
+        }
+        return ask(
+                        join.getGroup(),
+                        caller,
+                        () ->
+                                LeaderRequest.of(
+                                        Kind.GET,
+                                        GetGroupRequest.newBuilder()
+                                                .setGroup(join.getGroup())
+                                                .build(),
+                                        caller.streamPrefixes()),
+                        LEADER_TIMEOUT)
+                .thenApply(answer ->
+                        new MemberDependencies.Admission(
+                                answer.groupId(), answer.as(GroupStatus.parser())));
+    }
+
+    public CompletableFuture<GroupChange> create(CreateGroupRequest request, CallAccess caller) {
+        caller.requireAnyRole("CreateGroup");
+        return sendCreate(request, caller).thenApply(answer -> answer.as(GroupChange.parser()));
+    }
+
+    private CompletableFuture<LeaderRequest.Answer> sendCreate(
+            CreateGroupRequest request, CallAccess caller) {
+        GroupSelection _ = GroupSelection.of(request.getDefinition());
+        requireAtMost("retries.attempts", request.getRetries().getAttempts(), ATTEMPTS_MAX);
+        requireAtMost(
+                "retries.backoff_millis",
+                request.getRetries().getBackoffMillis(),
+                GroupSettings.BACKOFF_MILLIS_MAX);
+        requireAtMost("retries.parked_max", request.getRetries().getParkedMax(), STREAMS_MAX);
+        LeaderRequest create =
+                LeaderRequest.of(
+                        Kind.CREATE,
+                        request.toBuilder().clearStart().build(),
+                        caller.streamPrefixes());
+        // The start of an existing group may have become invalid, and is ignored.
+        return ask(request.getGroup(), caller, () -> create, LEADER_TIMEOUT)
+                .exceptionallyCompose(failure ->
+                        UnaryResponses.refusal(failure).code() == ErrorCode.NOT_FOUND
+                                ? ask(
+                                        request.getGroup(),
+                                        caller,
+                                        () -> create.with(places.origin(request.getStart())),
+                                        LEADER_TIMEOUT)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    public CompletableFuture<ListGroupsResponse> list(
+            ListGroupsRequest request, CallAccess caller) {
+        caller.requireAnyRole("ListGroups");
+        return query("all", Kind.LIST, request, caller, ListGroupsResponse.parser());
+    }
+
+    public CompletableFuture<GroupStatus> get(GetGroupRequest request, CallAccess caller) {
+        caller.requireAnyRole("GetGroup");
+        return query(request.getGroup(), Kind.GET, request, caller, GroupStatus.parser());
+    }
+
+    public CompletableFuture<ListParkedStreamsResponse> listParked(
+            ListParkedStreamsRequest request, CallAccess caller) {
+        caller.requireAnyRole("ListParkedStreams");
+        requireAtMost("limit", request.getLimit(), STREAMS_MAX);
+        return query(
+                request.getGroup(),
+                Kind.LIST_PARKED,
+                request,
+                caller,
+                ListParkedStreamsResponse.parser());
+    }
+
+    public CompletableFuture<AwaitGroupResponse> await(
+            AwaitGroupRequest request, CallAccess caller) {
+        caller.requireAnyRole("AwaitGroup");
+        requireAtMost("timeout_millis", request.getTimeoutMillis(), AWAIT_MILLIS_MAX);
+        Duration timeout =
+                Duration.ofMillis(
+                        request.getTimeoutMillis() == 0
+                                ? DEFAULT_AWAIT_MILLIS
+                                : request.getTimeoutMillis());
+        LeaderRequest await =
+                LeaderRequest.of(
+                        Kind.AWAIT,
+                        request.toBuilder().clearPosition().build(),
+                        caller.streamPrefixes());
+        CompletableFuture<LeaderRequest.Answer> answer =
+                ask(
+                        request.getGroup(),
+                        caller,
+                        () -> await.with(places.write(request.getPosition())),
+                        timeout.plus(LEADER_TIMEOUT));
+        RefusedException late =
+                RefusedException.of(
+                        ErrorCode.TIMEOUT,
+                        "group %1$s has not handled the write within %2$d ms; see 'ridgeline group show %1$s'"
+                                .formatted(request.getGroup(), timeout.toMillis()),
+                        Map.of("group", request.getGroup()));
+        Context.current().addListener(_ -> answer.completeExceptionally(late), Runnable::run);
+        return answer.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .handle((_, failure) -> {
+                    if (failure != null) {
+                        throw failure instanceof TimeoutException
+                                ? late
+                                : new CompletionException(failure);
+                    }
+                    return AwaitGroupResponse.getDefaultInstance();
+                });
+    }
+
+    public CompletableFuture<GroupChange> pause(PauseGroupRequest request, CallAccess caller) {
+        return command(request.getGroup(), Kind.PAUSE, request, caller, GroupChange.parser());
+    }
+
+    public CompletableFuture<GroupChange> resume(ResumeGroupRequest request, CallAccess caller) {
+        return command(request.getGroup(), Kind.RESUME, request, caller, GroupChange.parser());
+    }
+
+    public CompletableFuture<GroupChange> delete(DeleteGroupRequest request, CallAccess caller) {
+        return command(request.getGroup(), Kind.DELETE, request, caller, GroupChange.parser());
+    }
+
+    public CompletableFuture<GroupChange> reset(ResetGroupRequest request, CallAccess caller) {
+        LeaderRequest reset =
+                LeaderRequest.of(
+                        Kind.RESET, request.toBuilder().clearStart().build(), operated(caller));
+        return lookUp(() -> places.origin(request.getStart()))
+                .thenCompose(origin ->
+                        ask(request.getGroup(), caller, () -> reset.with(origin), LEADER_TIMEOUT)
+                                .thenApplyAsync(
+                                        answer ->
+                                                withEventsAfter(
+                                                        origin, answer.as(GroupChange.parser())),
+                                        lookups));
+    }
+
+    private GroupChange withEventsAfter(GroupOrigin origin, GroupChange change) {
+        GroupSelection selection = GroupSelection.of(change.getStatus().getDefinition());
+        GroupSettings settings = selection.settings(change.getStatus().getRetries());
+        Group.Checkpoints start =
+                new Group.Checkpoints(
+                        settings,
+                        origin.places(),
+                        Collections.nCopies(settings.ranges(), origin.after()),
+                        0);
+        LagSearch.Lag lag =
+                new LagSearch(reads, selection, start, LagSearch.COUNTED_MAX)
+                        .run(context.time().clock().now());
+        return lag.isComplete() || lag.events() > 0
+                ? change.toBuilder().setEventsAfterReset(lag.events()).build()
+                : change;
+    }
+
+    public CompletableFuture<ParkedStreamsChange> retry(
+            RetryParkedStreamsRequest request, CallAccess caller) {
+        requireValid(request.getSelection());
+        return command(
+                request.getGroup(), Kind.RETRY, request, caller, ParkedStreamsChange.parser());
+    }
+
+    public CompletableFuture<ParkedStreamsChange> skip(
+            SkipParkedEventsRequest request, CallAccess caller) {
+        requireValid(request.getSelection());
+        return command(
+                request.getGroup(), Kind.SKIP, request, caller, ParkedStreamsChange.parser());
+    }
+
+    private static void requireValid(ParkedSelection selection) {
+        requireAtMost("selection.streams", selection.getStreamsCount(), STREAMS_MAX);
+        if (selection.getAll() == (selection.getStreamsCount() > 0)) {
+            throw RefusedException.invalid("selection", "needs either streams or all");
+        }
+    }
+
+    private <R> CompletableFuture<R> query(
+            String group, Kind kind, MessageLite request, CallAccess caller, Parser<R> parser) {
+        return ask(
+                        group,
+                        caller,
+                        () -> LeaderRequest.of(kind, request, caller.streamPrefixes()),
+                        LEADER_TIMEOUT)
+                .thenApply(answer -> answer.as(parser));
+    }
+
+    private <R> CompletableFuture<R> command(
+            String group, Kind kind, MessageLite request, CallAccess caller, Parser<R> parser) {
+        return ask(
+                        group,
+                        caller,
+                        () -> LeaderRequest.of(kind, request, operated(caller)),
+                        LEADER_TIMEOUT)
+                .thenApply(answer -> answer.as(parser));
+    }
+
+    private static List<String> operated(CallAccess caller) {
+        return caller.operatesAllStreams() ? List.of() : caller.streamPrefixes();
+    }
+
+    /// {@return the leader's answer} Completing it earlier ends the attempts.
+    ///
+    /// @param request may block
+    private CompletableFuture<LeaderRequest.Answer> ask(
+            String group, CallAccess caller, Supplier<LeaderRequest> request, Duration timeout) {
+        if (!NAME.matcher(group).matches()) {
+            throw RefusedException.invalid(
+                    "group",
+                    "expected 1 to 100 characters a-z, A-Z, 0-9, \".\", \"_\" and \"-\", beginning with a letter or a digit");
+        }
+        CompletableFuture<LeaderRequest.Answer> result = new CompletableFuture<>();
+        CompletableFuture<?> _ =
+                lookUp(request)
+                        .thenCompose(prepared -> leader.ask(prepared, timeout, result::isDone))
+                        .whenComplete((answer, failure) -> {
+                            if (failure == null) {
+                                result.complete(answer);
+                            } else if (!result.isDone()) {
+                                Refusal refusal = UnaryResponses.refusal(failure);
+                                result.completeExceptionally(
+                                        new RefusedException(
+                                                refusal.code() == ErrorCode.PERMISSION_DENIED
+                                                        ? caller.refuseGroup(group)
+                                                        : refusal));
+                            }
+                        });
+        return result;
+    }
+
+    private <T> CompletableFuture<T> lookUp(Supplier<T> work) {
+        if (!requests.tryAcquire()) {
+            throw new RefusedException(Refusal.overloaded("requests for groups", 100));
+        }
+        return CompletableFuture.supplyAsync(work, lookups)
+                .whenComplete((_, _) -> requests.release());
+    }
+}

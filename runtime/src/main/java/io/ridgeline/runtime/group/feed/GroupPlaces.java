@@ -1,0 +1,178 @@
+package io.ridgeline.runtime.group.feed;
+
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.GroupStart;
+import io.ridgeline.api.v1.PartitionPosition;
+import io.ridgeline.api.v1.Position;
+import io.ridgeline.engine.order.OrdinalSearch;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.read.merge.MergeStart;
+import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.read.position.LocalPartitions;
+import io.ridgeline.runtime.read.position.Positions;
+import io.ridgeline.runtime.read.position.ReadIndex;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.time.SharedClock;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.LogReader;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Turns the places in requests into ordinals. Thread-safe; all methods block, and throw
+/// [RefusedException].
+public final class GroupPlaces {
+    private final NodeContext context;
+    private final ReadService reads;
+
+    /// A write to wait for.
+    ///
+    /// @param ordinal that of its last event; −1 if there is none
+    /// @param streams its streams; empty for all
+    public record Write(long ordinal, List<StreamKey> streams) {}
+
+    public GroupPlaces(NodeContext context, ReadService reads) {
+        this.context = context;
+        this.reads = reads;
+    }
+
+    /// {@return the start of a new group, or of one that is reset}
+    public GroupOrigin origin(GroupStart start) {
+        if (start.hasEnd() && !start.getEnd()) {
+            throw RefusedException.invalid("start.end", "must be true if it is set");
+        }
+        LocalPartitions partitions = reads.scope().partitions();
+        Collection<Partition> all = partitions.localPartitions(List.of());
+        MergeStart checked =
+                MergeStart.of(
+                        new MergeStart.Request(
+                                "start.",
+                                start.getAfter(),
+                                start.getOrder(),
+                                Direction.FORWARD,
+                                true),
+                        all,
+                        new Positions(partitions));
+        long after = checked.range().first() - 1;
+        requireNotInFuture("start.order", after);
+        SortedMap<PartitionId, Long> ordinals = new TreeMap<>();
+        places(partitions, start.hasEnd() ? null : checked.sequences())
+                .forEach(place -> ordinals.put(place.partition().id(), place.ordinal()));
+        long lowest =
+                all.stream()
+                        .mapToLong(partition -> ordinals.getOrDefault(partition.id(), -1L))
+                        .min()
+                        .orElseThrow();
+        return new GroupOrigin(Math.max(after, lowest), ordinals);
+    }
+
+    /// Checks an ordinal from a client, which becomes a checkpoint and so raises the clock. Does
+    /// not block.
+    public void requireNotInFuture(String field, long ordinal) {
+        if (ordinal > context.time().clock().now() + SharedClock.LEAD_MAX) {
+            throw RefusedException.invalid(field, "is in the future");
+        }
+    }
+
+    /// {@return the write at a position; without partitions, all acknowledged events}
+    public Write write(Position position) {
+        LocalPartitions partitions = reads.scope().partitions();
+        boolean isEverything = position.getPartitionsCount() == 0;
+        List<Partition> named =
+                isEverything
+                        ? List.of()
+                        : List.copyOf(
+                                partitions.localPartitions(
+                                        position.getPartitionsList().stream()
+                                                .map(PartitionPosition::getPartition)
+                                                .toList()));
+        List<Place> places =
+                places(
+                        partitions,
+                        isEverything
+                                ? null
+                                : new Positions(partitions).sequences("position", position, named));
+        return new Write(
+                places.stream().mapToLong(Place::ordinal).max().orElse(-1),
+                isEverything
+                        ? List.of()
+                        : places.stream().flatMap(place -> place.streams().stream()).toList());
+    }
+
+    private record Place(Partition partition, long ordinal, List<StreamKey> streams) {}
+
+    /// @param sequences null for the ends of all partitions
+    private List<Place> places(
+            LocalPartitions partitions, @Nullable SortedMap<PartitionId, Long> sequences) {
+        long deadline = System.nanoTime() + reads.settings().timeout().toNanos();
+        Semaphore answered = new Semaphore(0);
+        CallReadIndexes ends = new CallReadIndexes(reads.readIndexes(), answered::release);
+        Collection<Partition> selected =
+                sequences == null
+                        ? partitions.localPartitions(List.of())
+                        : sequences.keySet().stream()
+                                .map(id -> partitions.partition(id.value()))
+                                .toList();
+        for (Partition partition : selected) {
+            if (sequences == null) {
+                ends.requireLatest(partition, "", -1, deadline);
+            } else {
+                ends.require(partition, sequences.getOrDefault(partition.id(), -1L), deadline);
+            }
+        }
+        await(ends, answered);
+        List<Place> places = new ArrayList<>();
+        for (Partition partition : selected) {
+            ReadIndex.UpTo end = ends.of(partition);
+            long sequence =
+                    Math.min(
+                            end.lastSequence(),
+                            sequences == null
+                                    ? Long.MAX_VALUE
+                                    : sequences.getOrDefault(partition.id(), -1L));
+            if (sequence >= 0) {
+                places.add(place(partition, sequence, end.index()));
+            }
+        }
+        return places;
+    }
+
+    private void await(CallReadIndexes ends, Semaphore answered) {
+        try {
+            while (!ends.areKnown()) {
+                // The engine answers by the deadline, unless its disk is stalled.
+                if (!answered.tryAcquire(
+                        2 * reads.settings().timeout().toNanos(), TimeUnit.NANOSECONDS)) {
+                    throw RefusedException.of(
+                            ErrorCode.NOT_READY,
+                            "a replica does not respond; see 'ridgeline health'");
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new RefusedException(Refusal.stopping());
+        }
+    }
+
+    private static Place place(Partition partition, long sequence, long lastIndex) {
+        LogReader reader = partition.reader();
+        long ordinal = new OrdinalSearch(partition.id(), reader, lastIndex).ordinalAt(sequence);
+        return new Place(
+                partition,
+                ordinal,
+                reader.transactions(sequence, Direction.FORWARD, lastIndex, 1).stream()
+                        .limit(1)
+                        .flatMap(entry -> entry.transaction().streams().stream())
+                        .toList());
+    }
+}

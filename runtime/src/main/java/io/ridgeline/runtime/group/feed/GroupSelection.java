@@ -1,0 +1,179 @@
+package io.ridgeline.runtime.group.feed;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.ridgeline.api.v1.Filter;
+import io.ridgeline.api.v1.GroupDefinition;
+import io.ridgeline.api.v1.GroupMode;
+import io.ridgeline.api.v1.RetryPolicy;
+import io.ridgeline.api.v1.Tag;
+import io.ridgeline.engine.group.GroupSettings;
+import io.ridgeline.runtime.access.StreamPrefixes;
+import io.ridgeline.runtime.read.cursor.EventFilter;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.QueryParser;
+import io.ridgeline.spi.codec.MalformedDataException;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeSet;
+
+/// The events of a group. Immutable.
+public final class GroupSelection {
+    private static final int DEFINITION_BYTES_MAX = 16 << 10;
+
+    /// A search for more streams than this would be slower than one for the whole group.
+    private static final int NARROWING_STREAMS_MAX = 64;
+
+    private final GroupDefinition definition;
+    private final EventFilter filter;
+
+    private GroupSelection(GroupDefinition definition) {
+        this.definition = definition;
+        filter = EventFilter.of(definition.getFilter());
+    }
+
+    /// {@return the selection of a request, in a form that is equal for the same events}
+    ///
+    /// @throws RefusedException if it is invalid
+    public static GroupSelection of(GroupDefinition given) {
+        if (given.getSerializedSize() > DEFINITION_BYTES_MAX) {
+            throw new RefusedException(
+                    Refusal.tooLarge(
+                            "definition",
+                            "fixed",
+                            "bytes",
+                            given.getSerializedSize(),
+                            DEFINITION_BYTES_MAX));
+        } else if (given.getMode() == GroupMode.UNRECOGNIZED) {
+            throw RefusedException.invalid(
+                    "definition.mode", "this server does not know mode " + given.getModeValue());
+        } else if (given.getStream().startsWith("$") || given.getPartitionKey().startsWith("$")) {
+            throw RefusedException.invalid(
+                    "definition", "names that begin with $ are reserved for the system");
+        }
+        Filter filter = given.getFilter();
+        GroupDefinition.Builder normal = given.toBuilder();
+        if (given.getMode() == GroupMode.GROUP_MODE_UNSPECIFIED) {
+            normal.setMode(GroupMode.GROUP_MODE_EXCLUSIVE);
+        }
+        if (given.getPartitionKey().isEmpty()) {
+            normal.setPartitionKey(given.getStream());
+        }
+        normal.getFilterBuilder()
+                .clearStreamPrefixes()
+                .addAllStreamPrefixes(new TreeSet<>(filter.getStreamPrefixesList()))
+                .clearTypes()
+                .addAllTypes(new TreeSet<>(filter.getTypesList()))
+                .clearTags()
+                .addAllTags(
+                        filter.getTagsList().stream()
+                                .distinct()
+                                .sorted(
+                                        Comparator.comparing(Tag::getKey)
+                                                .thenComparing(Tag::getValue))
+                                .toList());
+        return new GroupSelection(normal.build());
+    }
+
+    /// {@return the selection of a stored group}
+    public static GroupSelection of(GroupSettings settings) {
+        try {
+            return new GroupSelection(GroupDefinition.parseFrom(settings.selection().duplicate()));
+        } catch (InvalidProtocolBufferException e) {
+            throw new MalformedDataException("the definition of a group: " + e.getMessage());
+        }
+    }
+
+    public GroupDefinition definition() {
+        return definition;
+    }
+
+    /// {@return the settings of a group with these events}
+    public GroupSettings settings(RetryPolicy retries) {
+        return new GroupSettings(
+                isShared(),
+                ByteBuffer.wrap(definition.toByteArray()),
+                retries.getAttempts(),
+                retries.getBackoffMillis(),
+                retries.getParkedMax());
+    }
+
+    public boolean isShared() {
+        return definition.getMode() == GroupMode.GROUP_MODE_SHARED;
+    }
+
+    /// {@return whether a user with these prefixes may see all of its events}
+    public boolean isWithin(List<String> allowed) {
+        List<String> selected =
+                definition.getStream().isEmpty()
+                        ? definition.getFilter().getStreamPrefixesList()
+                        : List.of(definition.getStream());
+        return allowed.isEmpty()
+                || (!selected.isEmpty()
+                        && selected.stream().allMatch(each -> StreamPrefixes.match(allowed, each)));
+    }
+
+    /// {@return whether clients have appended an event} The others are trims, placeholders, and the
+    /// events of internal streams.
+    static boolean isOfClient(Events event) {
+        return !event.type().startsWith("$");
+    }
+
+    boolean matches(Transaction transaction, Events event) {
+        return (definition.getPartitionKey().isEmpty()
+                        || definition.getPartitionKey().equals(transaction.partitionKey()))
+                && (definition.getStream().isEmpty()
+                        || definition.getStream().equals(event.stream()))
+                && isOfClient(event)
+                && filter.matches(event);
+    }
+
+    /// {@return a filter with which indexes find the events}
+    ///
+    /// @param streams if not empty, only these streams of the group are wanted
+    EventFilter indexFilter(List<StreamKey> streams) {
+        List<String> names =
+                definition.getStream().isEmpty()
+                        ? streams.stream().map(StreamKey::stream).toList()
+                        : List.of(definition.getStream());
+        return names.isEmpty() || names.size() > NARROWING_STREAMS_MAX
+                ? filter
+                : EventFilter.of(
+                        definition.getFilter().toBuilder()
+                                .clearStreamPrefixes()
+                                .addAllStreamPrefixes(names)
+                                .build());
+    }
+
+    /// {@return the definition for people, such as `shared, prefix order-`}
+    @Override
+    public String toString() {
+        Filter given = definition.getFilter();
+        List<String> parts = new ArrayList<>(List.of(isShared() ? "shared" : "exclusive"));
+        if (!definition.getStream().isEmpty()) {
+            parts.add("stream " + definition.getStream());
+        }
+        if (!definition.getPartitionKey().equals(definition.getStream())) {
+            parts.add("key " + definition.getPartitionKey());
+        }
+        given.getStreamPrefixesList().forEach(prefix -> parts.add("prefix " + prefix));
+        given.getTypesList().forEach(type -> parts.add("type " + type));
+        given.getTagsList().forEach(tag -> parts.add("tag " + tag.getKey() + "=" + tag.getValue()));
+        if (given.hasQuery()) {
+            parts.add("query " + QueryParser.parse(given).items());
+        }
+        if (given.hasCreatedFromMicros()) {
+            parts.add(
+                    "created from "
+                            + Instant.EPOCH.plus(given.getCreatedFromMicros(), ChronoUnit.MICROS));
+        }
+        return String.join(", ", parts) + (parts.size() == 1 ? ", all events" : "");
+    }
+}

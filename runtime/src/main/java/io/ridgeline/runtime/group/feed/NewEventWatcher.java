@@ -1,0 +1,216 @@
+package io.ridgeline.runtime.group.feed;
+
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.read.position.LocalPartitions;
+import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.thread.TimerThread;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Looks at each new event once, and wakes only the groups that it belongs to. So groups without
+/// events cost an append nothing. Thread-safe.
+public final class NewEventWatcher {
+    /// The pause after a scan that has woken somebody, and after one that has not.
+    private static final Duration BUSY_PAUSE = Duration.ofMillis(1);
+
+    private static final Duration QUIET_PAUSE = Duration.ofMillis(20);
+
+    /// Finds new partitions, and keeps up the interest in those of other nodes.
+    private static final Duration FULL_SCAN_PAUSE = Duration.ofSeconds(1);
+
+    /// With more new events than this, the groups search the indexes themselves.
+    private static final long SCANNED_EVENTS_MAX = 100_000;
+
+    private static final int PAGE_BYTES = 256 << 10;
+
+    private final ReadService reads;
+    private final TimerThread timer;
+    private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
+    private final Set<PartitionId> changed = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private final AtomicBoolean isIndexOutdated = new AtomicBoolean();
+    private volatile long clientEventAtNanos = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
+
+    // Used only by the timer's thread.
+    private final Map<PartitionId, Place> scanned = new HashMap<>();
+    private final Set<Watch> due = new HashSet<>();
+    private SelectionIndex<Watch> index = new SelectionIndex<>(List.of(), watch -> watch.selection);
+    private long wokeAtNanos;
+
+    private record Place(int history, long sequence) {}
+
+    /// The interest in the events of a group.
+    public final class Watch implements AutoCloseable {
+        private final GroupSelection selection;
+        private final Runnable wake;
+
+        private Watch(GroupSelection selection, Runnable wake) {
+            this.selection = selection;
+            this.wake = wake;
+        }
+
+        @Override
+        public void close() {
+            watches.remove(this);
+            isIndexOutdated.set(true);
+        }
+    }
+
+    public NewEventWatcher(NodeContext context, ReadService reads) {
+        this.reads = reads;
+        timer = context.threads().timer("group-events");
+        timer.repeat(FULL_SCAN_PAUSE, FULL_SCAN_PAUSE, this::scanAll);
+    }
+
+    /// Adds a partition, before its shard serves it.
+    public void addPartition(Partition partition) {
+        partition.addListener(this::onPublished);
+    }
+
+    /// Calls back for events that are confirmed from now on, and sometimes without one. The caller
+    /// must look once by itself afterwards.
+    ///
+    /// @param wake must not block
+    public Watch watch(GroupSelection selection, Runnable wake) {
+        Watch watch = new Watch(selection, wake);
+        watches.add(watch);
+        isIndexOutdated.set(true);
+        if (watches.size() == 1) {
+            timer.schedule(Duration.ZERO, this::scanAll);
+        }
+        return watch;
+    }
+
+    /// {@return whether a client has appended any event since a time, as far as it was watching}
+    public boolean hasClientEventsSince(long nanos) {
+        return clientEventAtNanos - nanos > 0;
+    }
+
+    private void onPublished(Partition partition) {
+        if (!watches.isEmpty()
+                && changed.add(partition.id())
+                && isScheduled.compareAndSet(false, true)) {
+            timer.schedule(Duration.ZERO, this::scanChanged);
+        }
+    }
+
+    private void scanChanged() {
+        if (changed.isEmpty()) {
+            isScheduled.set(false);
+            // A partition may have changed in between.
+            if (changed.isEmpty() || !isScheduled.compareAndSet(false, true)) {
+                return;
+            }
+        }
+        List<PartitionId> partitions = List.copyOf(changed);
+        partitions.forEach(changed::remove);
+        try {
+            scan(() -> {
+                LocalPartitions all = reads.scope().partitions();
+                return partitions.stream().map(all::find).filter(Objects::nonNull).toList();
+            });
+        } finally {
+            boolean isBusy = System.nanoTime() - wokeAtNanos < TimeUnit.SECONDS.toNanos(1);
+            timer.schedule(isBusy ? BUSY_PAUSE : QUIET_PAUSE, this::scanChanged);
+        }
+    }
+
+    private void scanAll() {
+        if (watches.isEmpty()) {
+            scanned.clear();
+        } else {
+            scan(() -> reads.scope().partitions().partitions(List.of()));
+        }
+    }
+
+    private void scan(Supplier<Collection<Partition>> partitions) {
+        try {
+            partitions.get().forEach(this::scan);
+        } catch (RuntimeException _) {
+            // Each reader runs into the same error, and reports it.
+            scanned.clear();
+            due.addAll(watches);
+        }
+        if (!due.isEmpty()) {
+            wokeAtNanos = System.nanoTime();
+            due.forEach(watch -> watch.wake.run());
+            due.clear();
+        }
+    }
+
+    private void scan(Partition partition) {
+        PartitionView state = partition.published();
+        boolean isReadable = state.readable() && partition.servesReads();
+        Place end =
+                new Place(
+                        isReadable ? state.history() : -1,
+                        isReadable ? state.lastVisibleSequence() : -1);
+        Place before = scanned.put(partition.id(), end);
+        if (end.equals(before)) {
+            return;
+        }
+        if (before == null
+                || before.history() != end.history()
+                || before.sequence() > end.sequence()
+                || end.sequence() - before.sequence() > SCANNED_EVENTS_MAX) {
+            due.addAll(watches);
+            return;
+        }
+        // Only now, so that it has all watches that may have missed these events.
+        if (isIndexOutdated.getAndSet(false)) {
+            index = new SelectionIndex<>(watches, watch -> watch.selection);
+        }
+        for (long next = before.sequence() + 1; next <= end.sequence(); ) {
+            List<Entry> page =
+                    partition
+                            .reader()
+                            .transactions(
+                                    next, Direction.FORWARD, state.watermark().index(), PAGE_BYTES);
+            if (page.isEmpty()) {
+                throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+            }
+            page.forEach(entry -> match(entry.transaction()));
+            next = page.getLast().transaction().lastSequence() + 1;
+        }
+    }
+
+    private void match(Transaction transaction) {
+        Events event = transaction.events();
+        Consumer<Watch> check =
+                watch -> {
+                    if (!due.contains(watch) && watch.selection.matches(transaction, event)) {
+                        due.add(watch);
+                    }
+                };
+        boolean isOfClient = false;
+        while (event.next()) {
+            if (GroupSelection.isOfClient(event)) {
+                isOfClient = true;
+                index.forEachCandidate(transaction, event, check);
+            }
+        }
+        if (isOfClient) {
+            clientEventAtNanos = System.nanoTime();
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package io.ridgeline.runtime.group.leader;
+
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.UnknownFieldSet;
+import io.ridgeline.api.v1.CreateGroupRequest;
+import io.ridgeline.api.v1.DeleteGroupRequest;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.GetGroupRequest;
+import io.ridgeline.api.v1.GroupChange;
+import io.ridgeline.api.v1.GroupStatus;
+import io.ridgeline.api.v1.ListGroupsRequest;
+import io.ridgeline.api.v1.ListGroupsResponse;
+import io.ridgeline.api.v1.ListParkedStreamsRequest;
+import io.ridgeline.api.v1.PauseGroupRequest;
+import io.ridgeline.api.v1.ResetGroupRequest;
+import io.ridgeline.api.v1.ResumeGroupRequest;
+import io.ridgeline.api.v1.RetryParkedStreamsRequest;
+import io.ridgeline.api.v1.RetryPolicy;
+import io.ridgeline.api.v1.SkipParkedEventsRequest;
+import io.ridgeline.engine.group.leader.Group;
+import io.ridgeline.engine.group.leader.GroupLeader;
+import io.ridgeline.runtime.group.feed.GroupOrigin;
+import io.ridgeline.runtime.group.feed.GroupSelection;
+import java.util.Objects;
+
+/// Carries out one request on the leader's state. For the leader's thread; throws
+/// [RefusedException].
+final class GroupCommands {
+    private static final int PAGE_BYTES = 1 << 20;
+    private static final RetryPolicy EXCLUSIVE_RETRIES =
+            RetryPolicy.newBuilder().setAttempts(8).setBackoffMillis(100).setParkedMax(1).build();
+    private static final RetryPolicy SHARED_RETRIES =
+            EXCLUSIVE_RETRIES.toBuilder().setParkedMax(1_000).build();
+
+    private final GroupLeader leader;
+    private final GroupStatuses statuses;
+    private final LeaderRequest request;
+    private long groupId;
+
+    GroupCommands(GroupLeader leader, GroupStatuses statuses, LeaderRequest request) {
+        this.leader = leader;
+        this.statuses = statuses;
+        this.request = request;
+    }
+
+    /// {@return the answer to any request but `AWAIT`}
+    LeaderRequest.Answer run() {
+        MessageLite response =
+                switch (request.kind()) {
+                    case CREATE -> create(request.as(CreateGroupRequest.parser()));
+                    case LIST -> list(request.as(ListGroupsRequest.parser()));
+                    case GET ->
+                            statuses.withMembers(
+                                    group(request.as(GetGroupRequest.parser()).getGroup()));
+                    case PAUSE ->
+                            setPaused(
+                                    group(request.as(PauseGroupRequest.parser()).getGroup()), true);
+                    case RESUME ->
+                            setPaused(
+                                    group(request.as(ResumeGroupRequest.parser()).getGroup()),
+                                    false);
+                    case RESET -> reset(request.as(ResetGroupRequest.parser()));
+                    case DELETE -> delete(request.as(DeleteGroupRequest.parser()));
+                    case LIST_PARKED -> {
+                        ListParkedStreamsRequest list =
+                                request.as(ListParkedStreamsRequest.parser());
+                        yield ParkedCommands.list(group(list.getGroup()), list);
+                    }
+                    case RETRY -> {
+                        RetryParkedStreamsRequest retry =
+                                request.as(RetryParkedStreamsRequest.parser());
+                        yield ParkedCommands.unpark(
+                                group(retry.getGroup()), retry.getSelection(), false, false);
+                    }
+                    case SKIP -> {
+                        SkipParkedEventsRequest skip = request.as(SkipParkedEventsRequest.parser());
+                        yield ParkedCommands.unpark(
+                                group(skip.getGroup()),
+                                skip.getSelection(),
+                                true,
+                                skip.getDryRun());
+                    }
+                    case AWAIT -> throw new IllegalStateException("the answer comes later");
+                };
+        return LeaderRequest.Answer.of(groupId, response);
+    }
+
+    /// {@return a group to which the caller has access}
+    Group group(String name) {
+        Group group = leader.groups().get(name);
+        if (group == null) {
+            throw GroupRefusals.unknown(name);
+        }
+        requireAccess(name, statuses.lags().of(group).selection);
+        groupId = group.id();
+        return group;
+    }
+
+    /// The node of the caller knows the user, and words the error.
+    private void requireAccess(String name, GroupSelection selection) {
+        if (!selection.isWithin(request.prefixes())) {
+            throw GroupRefusals.of(ErrorCode.PERMISSION_DENIED, name, "access denied");
+        }
+    }
+
+    private GroupChange create(CreateGroupRequest create) {
+        GroupSelection wanted = GroupSelection.of(create.getDefinition());
+        if (leader.groups().containsKey(create.getGroup())) {
+            return update(group(create.getGroup()), create, wanted);
+        }
+        requireAccess(create.getGroup(), wanted);
+        GroupOrigin origin = request.origin();
+        if (origin == null) {
+            throw GroupRefusals.unknown(create.getGroup());
+        }
+        if (leader.groups().size() >= GroupLeader.GROUPS_MAX) {
+            throw GroupRefusals.tooManyGroups(create.getGroup());
+        }
+        RetryPolicy retries =
+                (wanted.isShared() ? SHARED_RETRIES : EXCLUSIVE_RETRIES)
+                        .toBuilder().mergeFrom(create.getRetries()).build();
+        Group group =
+                leader.create(
+                        create.getGroup(),
+                        wanted.settings(retries),
+                        origin.after(),
+                        origin.places());
+        groupId = group.id();
+        return change(group, true);
+    }
+
+    private GroupChange update(Group group, CreateGroupRequest create, GroupSelection wanted) {
+        GroupSelection stored = statuses.lags().of(group).selection;
+        if (create.hasDefinition() && !stored.definition().equals(wanted.definition())) {
+            throw GroupRefusals.otherDefinition(group.name(), stored, wanted);
+        }
+        RetryPolicy before = GroupStatuses.retries(group.settings());
+        RetryPolicy after =
+                before.toBuilder()
+                        .mergeFrom(create.getRetries())
+                        .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                        .build();
+        if (!after.equals(before)) {
+            group.setRetries(after.getAttempts(), after.getBackoffMillis(), after.getParkedMax());
+        }
+        return change(group, !after.equals(before));
+    }
+
+    private ListGroupsResponse list(ListGroupsRequest list) {
+        ListGroupsResponse.Builder page = ListGroupsResponse.newBuilder();
+        int bytes = 0;
+        for (Group group : leader.groups().tailMap(list.getPageToken(), false).values()) {
+            if (statuses.lags().of(group).selection.isWithin(request.prefixes())) {
+                GroupStatus status = statuses.summary(group);
+                page.addGroups(status);
+                bytes += status.getSerializedSize();
+                if (bytes > PAGE_BYTES) {
+                    return page.setNextPageToken(group.name()).build();
+                }
+            }
+        }
+        return page.build();
+    }
+
+    private GroupChange setPaused(Group group, boolean isPaused) {
+        boolean changes = group.pauseReason().isEmpty() == isPaused;
+        if (changes && isPaused) {
+            group.pause("by an operator");
+        } else if (changes) {
+            group.resume();
+        }
+        return change(group, changes);
+    }
+
+    private GroupChange reset(ResetGroupRequest reset) {
+        Group group = group(reset.getGroup());
+        if (!reset.getDryRun()) {
+            GroupOrigin origin = Objects.requireNonNull(request.origin());
+            group.reset(origin.after(), origin.places());
+        }
+        return change(group, !reset.getDryRun());
+    }
+
+    private GroupChange delete(DeleteGroupRequest delete) {
+        Group group = group(delete.getGroup());
+        GroupChange change = change(group, !delete.getDryRun());
+        if (!delete.getDryRun()) {
+            leader.delete(group);
+        }
+        return change;
+    }
+
+    private GroupChange change(Group group, boolean isChanged) {
+        return GroupChange.newBuilder()
+                .setStatus(statuses.withMembers(group))
+                .setChanged(isChanged)
+                .build();
+    }
+}

@@ -1,0 +1,138 @@
+package io.ridgeline.runtime.group.leader;
+
+import io.ridgeline.api.v1.GroupStatus;
+import io.ridgeline.engine.group.leader.Group;
+import io.ridgeline.runtime.group.feed.GroupSelection;
+import io.ridgeline.runtime.group.feed.LagSearch;
+import io.ridgeline.runtime.group.feed.NewEventWatcher;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The lag and the speed of one group, in one term. For the leader's thread.
+final class GroupLag {
+    private static final long SEARCH_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// The time after which a group passes events that do not match its filter.
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    final Group group;
+    final GroupSelection selection;
+    private final NewEventWatcher.Watch watch;
+
+    /// Set by the watcher's thread, too.
+    private volatile boolean isOutdated = true;
+
+    private LagSearch.@Nullable Lag lag;
+    private int lagRewinds;
+    private long searchedAtNanos;
+    private long checkpoint;
+    private long movedAtNanos;
+    private long handledEvents;
+    private Sample older;
+    private Sample newer;
+
+    /// @param lagEvents −1 if it is not known
+    private record Sample(long atNanos, long handledEvents, long lagEvents) {}
+
+    GroupLag(Group group, NewEventWatcher watcher, long nowNanos) {
+        this.group = group;
+        selection = GroupSelection.of(group.settings());
+        watch = watcher.watch(selection, this::onOutdated);
+        searchedAtNanos = nowNanos - SEARCH_PAUSE_NANOS;
+        movedAtNanos = nowNanos;
+        older = new Sample(nowNanos, group.handledEvents(), -1);
+        newer = older;
+    }
+
+    void onOutdated() {
+        isOutdated = true;
+    }
+
+    boolean isSearchDue(long nowNanos) {
+        return isOutdated && nowNanos - searchedAtNanos >= SEARCH_PAUSE_NANOS;
+    }
+
+    /// {@return whether it has had no events of its own for a while}
+    boolean isQuiet(long nowNanos) {
+        return nowNanos - searchedAtNanos >= QUIET_NANOS;
+    }
+
+    void onSearchBegun(long nowNanos) {
+        isOutdated = false;
+        searchedAtNanos = nowNanos;
+    }
+
+    void onSearched(LagSearch.Lag found, int rewinds) {
+        lag = found;
+        lagRewinds = rewinds;
+        if (!found.problem().isEmpty() || (!found.isComplete() && found.events() == 0)) {
+            onOutdated();
+        }
+    }
+
+    /// {@return the events that wait; −1 if that is not known}
+    private long lagEvents() {
+        LagSearch.Lag found = lag;
+        if (found == null
+                || lagRewinds != group.rewinds()
+                || (!found.isComplete() && found.events() == 0)) {
+            return -1;
+        }
+        return found.isComplete() && group.checkpoint() >= found.last() ? 0 : found.events();
+    }
+
+    private int retryingStreams() {
+        return group.parked().all().size() - group.parked().parkedCount();
+    }
+
+    void onTimer(long nowNanos) {
+        long events = lagEvents();
+        boolean isCatchingUp = retryingStreams() == 0 || group.handledEvents() != handledEvents;
+        if (group.checkpoint() != checkpoint || (events == 0 && isCatchingUp)) {
+            movedAtNanos = nowNanos;
+        }
+        checkpoint = group.checkpoint();
+        handledEvents = group.handledEvents();
+        if (nowNanos - newer.atNanos() >= SAMPLE_NANOS || (newer.lagEvents() < 0 && events >= 0)) {
+            Sample next = new Sample(nowNanos, handledEvents, events);
+            older = newer.lagEvents() < 0 ? next : newer;
+            newer = next;
+        }
+    }
+
+    /// Adds the figures to a status.
+    void describe(GroupStatus.Builder status, long nowNanos, long nowMicros) {
+        long events = lagEvents();
+        double seconds = Math.max(1, (nowNanos - older.atNanos()) / 1e9);
+        status.setLagKnown(events >= 0)
+                .setLagEvents(Math.max(0, events))
+                .setRetryingStreams(retryingStreams())
+                .setEventsPerSecond((group.handledEvents() - older.handledEvents()) / seconds);
+        if (events != 0 || retryingStreams() > 0) {
+            status.setStalledMillis(TimeUnit.NANOSECONDS.toMillis(nowNanos - movedAtNanos));
+        }
+        if (lag != null) {
+            status.setProblem(lag.problem());
+            if (events > 0) {
+                status.setLagMillis(
+                        Math.max(
+                                        0,
+                                        nowMicros
+                                                - Math.max(
+                                                        lag.firstMicros(),
+                                                        status.getCheckpointMicros()))
+                                / 1_000);
+            }
+        }
+        if (events > 0 && events < older.lagEvents()) {
+            status.setCatchUpMillis(
+                    Math.round(1_000 * seconds * events / (older.lagEvents() - events)));
+        }
+    }
+
+    void close() {
+        watch.close();
+    }
+}

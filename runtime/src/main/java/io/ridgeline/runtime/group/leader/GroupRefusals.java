@@ -1,0 +1,109 @@
+package io.ridgeline.runtime.group.leader;
+
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.engine.group.ParkedStream;
+import io.ridgeline.engine.group.leader.Group;
+import io.ridgeline.engine.group.leader.GroupLeader;
+import io.ridgeline.runtime.group.feed.GroupSelection;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import java.util.Map;
+
+/// The errors of consumer groups.
+public final class GroupRefusals {
+    private GroupRefusals() {}
+
+    /// Checks an unsigned field, or the length of one.
+    public static void requireAtMost(String field, int value, int max) {
+        if (Integer.compareUnsigned(value, max) > 0) {
+            throw new RefusedException(
+                    Refusal.of(
+                            ErrorCode.TOO_LARGE,
+                            "%s: %s exceeds the limit of %d"
+                                    .formatted(field, Integer.toUnsignedString(value), max),
+                            Map.of(
+                                    "field",
+                                    field,
+                                    "limit",
+                                    "fixed",
+                                    "max",
+                                    Integer.toString(max))));
+        }
+    }
+
+    static RefusedException unknown(String group) {
+        return of(
+                ErrorCode.NOT_FOUND,
+                group,
+                "there is no group %s; 'ridgeline group list' shows all".formatted(group));
+    }
+
+    static RefusedException otherDefinition(
+            String group, GroupSelection stored, GroupSelection wanted) {
+        return of(
+                ErrorCode.COMMAND_REFUSED,
+                group,
+                "group %s exists with another definition (%s, not %s); use another name, or delete the group first"
+                        .formatted(group, stored, wanted));
+    }
+
+    static RefusedException tooManyGroups(String group) {
+        return of(
+                ErrorCode.COMMAND_REFUSED,
+                group,
+                "cannot create group %s: the cluster has %d groups, which is the limit; delete unused ones"
+                        .formatted(group, GroupLeader.GROUPS_MAX));
+    }
+
+    /// {@return the error for a further member}
+    public static RefusedException tooManyMembers(String group) {
+        return of(
+                ErrorCode.COMMAND_REFUSED,
+                group,
+                "cannot join group %s: it has %d members, which is the limit"
+                        .formatted(group, GroupLeader.MEMBERS_MAX));
+    }
+
+    /// {@return the error for a member that must join again}
+    public static RefusedException assignmentLost(String group, String reason) {
+        return of(
+                ErrorCode.ASSIGNMENT_LOST,
+                group,
+                "this member was removed from group %s, because %s; join again"
+                        .formatted(group, reason));
+    }
+
+    static RefusedException paused(Group group) {
+        return of(
+                ErrorCode.GROUP_BLOCKED,
+                group.name(),
+                "group %1$s is paused (%2$s); continue with 'ridgeline group resume %1$s'"
+                        .formatted(group.name(), group.pauseReason()));
+    }
+
+    static RefusedException stopped(Group group) {
+        return of(
+                ErrorCode.GROUP_BLOCKED,
+                group.name(),
+                "group %1$s has stopped at its limit of parked streams; see 'ridgeline group parked %1$s'"
+                        .formatted(group.name()));
+    }
+
+    static RefusedException parked(Group group, ParkedStream stream) {
+        return new RefusedException(
+                of(
+                                ErrorCode.GROUP_BLOCKED,
+                                group.name(),
+                                "group %1$s has parked stream %2$s at version %3$d; see 'ridgeline group parked %1$s'"
+                                        .formatted(
+                                                group.name(),
+                                                stream.stream().stream(),
+                                                stream.version()))
+                        .refusal()
+                        .with("stream", stream.stream().stream()));
+    }
+
+    static RefusedException of(ErrorCode code, String group, String message) {
+        return RefusedException.of(code, message, Map.of("group", group));
+    }
+}

@@ -1,0 +1,154 @@
+package io.ridgeline.runtime.group.leader;
+
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.engine.group.leader.GroupLeader;
+import io.ridgeline.engine.group.leader.GroupLog;
+import io.ridgeline.engine.request.Expectation;
+import io.ridgeline.engine.request.StreamCondition;
+import io.ridgeline.runtime.access.InternalStreams;
+import io.ridgeline.runtime.append.InternalAppend;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.InternalEvent;
+import io.ridgeline.runtime.read.InternalStreamReader;
+import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.event.StreamKey;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jboss.logging.Logger;
+
+/// The stream `$groups`, for the node that coordinates it. Each event is a u64 time in milliseconds
+/// since 1970, and an event of the [GroupLog].
+///
+/// For one thread; all methods block, and throw [RefusedException].
+final class GroupStream {
+    static final StreamKey KEY = new StreamKey(InternalStreams.GROUPS, InternalStreams.GROUPS);
+
+    private static final Logger LOG = Logger.getLogger(GroupStream.class);
+    private static final String TYPE = "$groups";
+    private static final int PAGE_BYTES = 1 << 20;
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration TRIM_PAUSE_MAX = Duration.ofHours(1);
+    static final Refusal UNKNOWN =
+            Refusal.of(
+                    ErrorCode.INDETERMINATE,
+                    "it is unknown whether the group was changed; see 'ridgeline group show'");
+
+    private final NodeContext context;
+    private final ReadService reads;
+    private final Duration history;
+    private long trimAtNanos = System.nanoTime();
+
+    /// @param history the time for which events are kept that are not needed any more
+    GroupStream(NodeContext context, ReadService reads, Duration history) {
+        this.context = context;
+        this.reads = reads;
+        this.history = history;
+    }
+
+    Partition partition() {
+        return context.partitions().ofKey(KEY.partitionKey());
+    }
+
+    /// {@return a new leader with the stored state}
+    GroupLeader load(GroupLeader.Host host) {
+        InternalStreamReader reader = InternalStreamReader.linearizable(reads, KEY, READ_TIMEOUT);
+        long end = reader.nextVersion();
+        List<ByteBuffer> events = new ArrayList<>();
+        for (long next = end == 0 ? 0 : firstNeeded(reader, end - 1); next < end; ) {
+            List<InternalEvent> page = reader.read(next, PAGE_BYTES);
+            // An operator may have skipped a damaged one.
+            page.stream()
+                    .filter(event -> event.type().equals(TYPE))
+                    .forEach(event -> events.add(content(event)));
+            next = page.isEmpty() ? end : page.getLast().version() + 1;
+        }
+        return new GroupLeader(new SecureRandom().nextLong() | 1, host, events, end);
+    }
+
+    private static long firstNeeded(InternalStreamReader reader, long version) {
+        return eventAt(reader, version)
+                .map(event -> GroupLog.firstNeeded(content(event)))
+                .orElse(0L);
+    }
+
+    private static Optional<InternalEvent> eventAt(InternalStreamReader reader, long version) {
+        return reader.read(version, 1).stream()
+                .findFirst()
+                .filter(event -> event.version() == version && event.type().equals(TYPE));
+    }
+
+    private static ByteBuffer content(InternalEvent event) {
+        return ByteBuffer.wrap(event.data().substring(Long.BYTES).toByteArray());
+    }
+
+    /// {@return false if another leader has appended an event}
+    boolean write(GroupLeader.Write write) {
+        ByteBuffer event = write.event();
+        if (event == null) {
+            return InternalStreamReader.linearizable(reads, KEY, READ_TIMEOUT).nextVersion()
+                    == write.version();
+        }
+        ByteBuffer data =
+                ByteBuffer.allocate(Long.BYTES + event.remaining())
+                        .putLong(System.currentTimeMillis())
+                        .put(event)
+                        .flip();
+        Expectation expected =
+                write.version() == 0
+                        ? new Expectation.NoStream()
+                        : new Expectation.ExactVersion(write.version() - 1);
+        boolean isAppended =
+                InternalAppend.append(
+                        context,
+                        partition(),
+                        new StreamCondition(KEY, expected),
+                        TYPE,
+                        "application/octet-stream",
+                        data,
+                        UNKNOWN);
+        // Only after an append, so that an idle cluster writes nothing (G10).
+        if (isAppended && System.nanoTime() - trimAtNanos >= 0) {
+            trim();
+        }
+        return isAppended;
+    }
+
+    /// Deletes the events that no restore to a time within the history needs.
+    private void trim() {
+        trimAtNanos = System.nanoTime() + Math.min(history.toNanos(), TRIM_PAUSE_MAX.toNanos());
+        try {
+            InternalStreamReader reader = InternalStreamReader.local(reads, KEY);
+            long first =
+                    reader.read(0, 1).stream()
+                            .mapToLong(InternalEvent::version)
+                            .findFirst()
+                            .orElse(0);
+            long oldest = System.currentTimeMillis() - history.toMillis();
+            long old = first;
+            for (long recent = reader.nextVersion(); recent - old > 1; ) {
+                long middle = old + (recent - old) / 2;
+                if (eventAt(reader, middle)
+                        .filter(event -> event.data().asReadOnlyByteBuffer().getLong() < oldest)
+                        .isPresent()) {
+                    old = middle;
+                } else {
+                    recent = middle;
+                }
+            }
+            long needed = firstNeeded(reader, old);
+            if (needed > first) {
+                InternalAppend.trim(context, partition(), KEY, needed - 1, UNKNOWN);
+            }
+        } catch (RefusedException e) {
+            LOG.infof(
+                    "old checkpoints of consumer groups will be trimmed later: %s", e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.ridgeline.runtime.group.leader;
+
+import io.ridgeline.engine.group.leader.Group;
+import io.ridgeline.runtime.group.feed.LagSearch;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.jboss.logging.Logger;
+
+/// Measures the lags of all groups, and moves their checkpoints over events that are not theirs
+/// (G8, G9). For the leader's thread.
+///
+/// One search runs for groups that callers wait for, and one for all others, which pauses nine
+/// tenths of the time.
+final class LagMonitor {
+    private static final Logger LOG = Logger.getLogger(LagMonitor.class);
+    private static final int PAUSE_FACTOR = 9;
+
+    /// Quiet groups move only this soon after an append, so that an idle cluster writes nothing
+    /// (G10).
+    private static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final LeaderDependencies node;
+    private final Executor turns;
+    private final Map<Group, GroupLag> lags = new LinkedHashMap<>();
+    private final SequencedSet<GroupLag> awaited = new LinkedHashSet<>();
+
+    /// With whether the progress is worth storing.
+    private final SequencedMap<GroupLag, Boolean> due = new LinkedHashMap<>();
+
+    private boolean isSearchingAwaited;
+    private boolean isSearchingDue;
+    private boolean isMoving;
+
+    /// @param turns runs a task in the leader's next turn, unless its term has ended
+    LagMonitor(LeaderDependencies node, Executor turns) {
+        this.node = node;
+        this.turns = turns;
+    }
+
+    GroupLag of(Group group) {
+        return lags.computeIfAbsent(
+                group, _ -> new GroupLag(group, node.watcher(), System.nanoTime()));
+    }
+
+    /// {@return whether something other than a search has changed the group}
+    boolean onChanged(Group group) {
+        if (!isMoving) {
+            of(group).onOutdated();
+        }
+        return !isMoving;
+    }
+
+    void onDeleted(Group group) {
+        GroupLag lag = lags.remove(group);
+        if (lag != null) {
+            lag.close();
+            awaited.remove(lag);
+            due.remove(lag);
+        }
+    }
+
+    /// Has a group searched at once.
+    void onAwaited(Group group) {
+        awaited.add(of(group));
+    }
+
+    void onTimer(long nowNanos) {
+        boolean isActive = node.watcher().hasClientEventsSince(nowNanos - ACTIVE_NANOS);
+        if (!isActive) {
+            due.values().removeIf(Boolean::booleanValue);
+        }
+        for (GroupLag lag : lags.values()) {
+            lag.onTimer(nowNanos);
+            if (lag.isSearchDue(nowNanos)) {
+                due.put(lag, false);
+            } else if (isActive && lag.isQuiet(nowNanos)) {
+                due.putIfAbsent(lag, true);
+            }
+        }
+    }
+
+    /// Begins the searches whose turn has come.
+    void search() {
+        if (!isSearchingAwaited && !awaited.isEmpty()) {
+            isSearchingAwaited = true;
+            GroupLag lag = awaited.removeFirst();
+            search(
+                    lag,
+                    1,
+                    (found, searched) -> {
+                        isSearchingAwaited = false;
+                        move(lag, found, searched, false);
+                        if (found.events() == 0
+                                && !found.isComplete()
+                                && found.problem().isEmpty()) {
+                            awaited.add(lag);
+                        }
+                    });
+        }
+        if (!isSearchingDue && !due.isEmpty()) {
+            isSearchingDue = true;
+            Map.Entry<GroupLag, Boolean> next = due.pollFirstEntry();
+            GroupLag lag = next.getKey();
+            lag.onSearchBegun(System.nanoTime());
+            search(
+                    lag,
+                    LagSearch.COUNTED_MAX,
+                    (found, searched) -> {
+                        lag.onSearched(found, searched.rewinds());
+                        move(lag, found, searched, next.getValue());
+                        node.timer()
+                                .schedule(
+                                        Duration.ofNanos(PAUSE_FACTOR * found.workNanos()),
+                                        () -> turns.execute(() -> isSearchingDue = false));
+                    });
+        }
+    }
+
+    private void search(
+            GroupLag lag, int countedMax, BiConsumer<LagSearch.Lag, Group.Checkpoints> then) {
+        Group.Checkpoints searched = lag.group.checkpoints();
+        long goal = node.context().time().clock().now();
+        node.searches()
+                .execute(() -> {
+                    LagSearch.Lag found =
+                            run(
+                                    new LagSearch(
+                                            node.reads(), lag.selection, searched, countedMax),
+                                    goal);
+                    turns.execute(() -> then.accept(found, searched));
+                });
+    }
+
+    private static LagSearch.Lag run(LagSearch search, long goal) {
+        try {
+            return search.run(goal);
+        } catch (RuntimeException e) {
+            LOG.error(
+                    "internal error while measuring the lag of a consumer group; please report it",
+                    e);
+            return new LagSearch.Lag(-1, 0, 0, -1, false, "internal error: " + e, ACTIVE_NANOS);
+        }
+    }
+
+    private void move(
+            GroupLag lag, LagSearch.Lag found, Group.Checkpoints searched, boolean isWorthStoring) {
+        if (lags.containsKey(lag.group)) {
+            isMoving = true;
+            lag.group.onNoEventsUpTo(found.clearUpTo(), searched, isWorthStoring);
+            isMoving = false;
+        }
+    }
+
+    void close() {
+        lags.values().forEach(GroupLag::close);
+    }
+}

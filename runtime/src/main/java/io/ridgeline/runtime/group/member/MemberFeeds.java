@@ -1,0 +1,129 @@
+package io.ridgeline.runtime.group.member;
+
+import io.ridgeline.engine.group.dispatch.EventFeed;
+import io.ridgeline.engine.order.LogMerge;
+import io.ridgeline.runtime.group.feed.GroupFeed;
+import io.ridgeline.runtime.group.feed.GroupOrigin;
+import io.ridgeline.runtime.group.feed.GroupSelection;
+import io.ridgeline.runtime.group.feed.NewEventWatcher;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.spi.event.StreamKey;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The feeds of one member. They hide short failures, and free their memory while the group has no
+/// events. For one thread at a time.
+final class MemberFeeds {
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /// The time after which another node may do better.
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /// The time after which an idle feed passes the events of others, so that its next event is not
+    /// behind a long search.
+    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private final MemberDependencies node;
+    private final GroupSelection selection;
+    private final Runnable onEvents;
+    private final Set<Feed> open = new HashSet<>();
+    private NewEventWatcher.@Nullable Watch watch;
+    private @Nullable Refusal failure;
+
+    /// @param onEvents has the feeds read; any thread may call it
+    MemberFeeds(MemberDependencies node, GroupSelection selection, Runnable onEvents) {
+        this.node = node;
+        this.selection = selection;
+        this.onEvents = onEvents;
+    }
+
+    EventFeed open(GroupOrigin origin, List<StreamKey> streams) {
+        if (watch == null) {
+            watch = node.watcher().watch(selection, onEvents);
+        }
+        Feed feed = new Feed(origin, streams);
+        open.add(feed);
+        return feed;
+    }
+
+    /// {@return the reason why a feed has failed for seconds; otherwise null}
+    @Nullable Refusal failure() {
+        return failure;
+    }
+
+    /// Call it every few seconds.
+    void maintain(long nowNanos) {
+        for (Feed feed : open) {
+            if (feed.isDrained && nowNanos - feed.readAtNanos > IDLE_NANOS) {
+                feed.events.close();
+            }
+            if (feed.isDrained
+                    && nowNanos - feed.readAtNanos > CATCH_UP_NANOS
+                    && node.watcher().hasClientEventsSince(feed.readAtNanos)) {
+                feed.readAtNanos = nowNanos;
+                feed.goal = node.context().time().clock().now();
+                onEvents.run();
+            }
+        }
+    }
+
+    private final class Feed implements EventFeed {
+        final GroupFeed events;
+        long readAtNanos = System.nanoTime();
+        long goal = -1;
+        boolean isDrained;
+        private boolean isFailing;
+        private long failingSinceNanos;
+
+        Feed(GroupOrigin origin, List<StreamKey> streams) {
+            // Each merge needs a callback of its own, since it removes it from a set.
+            events = new GroupFeed(node.reads(), selection, origin, streams, this::wake);
+        }
+
+        private void wake() {
+            onEvents.run();
+        }
+
+        @Override
+        public LogMerge.Pause read(Sink sink, long wanted) {
+            readAtNanos = System.nanoTime();
+            isDrained = false;
+            try {
+                LogMerge.Pause pause = events.read(sink, Math.max(goal, wanted));
+                isFailing = false;
+                isDrained = pause == LogMerge.Pause.DRAINED;
+                return pause;
+            } catch (RefusedException e) {
+                failingSinceNanos = isFailing ? failingSinceNanos : readAtNanos;
+                isFailing = true;
+                if (readAtNanos - failingSinceNanos > PATIENCE_NANOS) {
+                    failure = e.refusal();
+                }
+                node.timer().schedule(Duration.ofNanos(RETRY_NANOS), onEvents);
+                return LogMerge.Pause.WAITING;
+            }
+        }
+
+        @Override
+        public long reached() {
+            return events.reached();
+        }
+
+        @Override
+        public void close() {
+            events.close();
+            open.remove(this);
+            if (open.isEmpty() && watch != null) {
+                watch.close();
+                watch = null;
+            }
+        }
+    }
+}

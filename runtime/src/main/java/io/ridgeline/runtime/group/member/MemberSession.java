@@ -1,0 +1,247 @@
+package io.ridgeline.runtime.group.member;
+
+import static io.ridgeline.runtime.group.leader.GroupRefusals.requireAtMost;
+
+import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.api.v1.ConsumeResponse;
+import io.ridgeline.api.v1.GroupStatus;
+import io.ridgeline.engine.group.GroupTimings;
+import io.ridgeline.engine.group.Report;
+import io.ridgeline.engine.group.dispatch.Batch;
+import io.ridgeline.engine.group.dispatch.Dispatcher;
+import io.ridgeline.engine.group.dispatch.EventFeed;
+import io.ridgeline.runtime.call.ThreadLocalOutput;
+import io.ridgeline.runtime.group.feed.GroupOrigin;
+import io.ridgeline.runtime.group.feed.GroupSelection;
+import io.ridgeline.runtime.group.leader.GroupRefusals;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.EncodedMessage;
+import io.ridgeline.runtime.wire.ProtoOutput;
+import io.ridgeline.spi.event.StreamKey;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/// Connects a member's messages to its [Dispatcher], from its admission until the leader knows that
+/// it has left. For one thread at a time.
+final class MemberSession implements Dispatcher.Host {
+    private static final int DEFAULT_BATCH_EVENTS = 100;
+    private static final int BATCH_EVENTS_MAX = 4_096;
+    private static final int BATCHES_MAX = 256;
+    private static final int NAME_LENGTH_MAX = 100;
+    private static final int ERROR_LENGTH_MAX = 500;
+
+    /// The member's call.
+    interface Call {
+        void send(EncodedMessage message);
+
+        void close(Refusal reason);
+
+        /// Has the dispatcher told of new events. Any thread may call it.
+        void onEvents();
+    }
+
+    private final MemberDependencies node;
+    private final Call call;
+    private final String group;
+    private final MemberFeeds feeds;
+    private final Dispatcher dispatcher;
+    private long takenBytes;
+
+    /// @throws RefusedException if the member does not suit the group
+    MemberSession(
+            MemberDependencies node,
+            Call call,
+            ConsumeRequest.Join join,
+            Report.Session session,
+            GroupStatus status) {
+        this.node = node;
+        this.call = call;
+        group = session.group();
+        GroupSelection selection = GroupSelection.of(status.getDefinition());
+        if (join.getStoresPosition()
+                && (selection.isShared() || status.getRetries().getParkedMax() > 1)) {
+            throw RefusedException.invalid(
+                    "join.stores_position",
+                    "needs an exclusive group that stops at a failed event, unlike group %s; store a version for each stream instead"
+                            .formatted(group));
+        }
+        feeds = new MemberFeeds(node, selection, call::onEvents);
+        Dispatcher.Options options =
+                new Dispatcher.Options(
+                        Math.max(1, join.getBatches()),
+                        join.getBatchEvents() == 0 ? DEFAULT_BATCH_EVENTS : join.getBatchEvents(),
+                        join.getStoresPosition());
+        dispatcher =
+                new Dispatcher(
+                        this,
+                        session,
+                        selection.settings(status.getRetries()),
+                        options,
+                        System.nanoTime());
+        send(
+                ConsumeResponse.newBuilder()
+                        .setJoined(
+                                ConsumeResponse.Joined.newBuilder()
+                                        .setSession(session.id())
+                                        .setMode(selection.definition().getMode())));
+    }
+
+    /// Checks the fields that concern only the member.
+    static void requireValid(ConsumeRequest.Join join) {
+        requireAtMost("join.batches", join.getBatches(), BATCHES_MAX);
+        requireAtMost("join.batch_events", join.getBatchEvents(), BATCH_EVENTS_MAX);
+        requireAtMost(
+                "join.member",
+                join.getMember().codePointCount(0, join.getMember().length()),
+                NAME_LENGTH_MAX);
+        if (join.getMember().chars().anyMatch(Character::isISOControl)) {
+            throw RefusedException.invalid("join.member", "holds a control character");
+        }
+    }
+
+    Dispatcher dispatcher() {
+        return dispatcher;
+    }
+
+    /// @throws RefusedException if the message is invalid
+    void onMessage(ConsumeRequest message, long nowNanos) {
+        dispatcher.onHeartbeat(nowNanos);
+        switch (message.getMessageCase()) {
+            case JOIN -> throw RefusedException.invalid("join", "must be the first message only");
+            case ACK -> {
+                ConsumeRequest.Ack ack = message.getAck();
+                requireAtMost("ack.batch_events", ack.getBatchEvents(), BATCH_EVENTS_MAX);
+                dispatcher.onAnswer(
+                        ack.getBatch(),
+                        ack.getGeneration(),
+                        ack.getHandled(),
+                        ack.hasError() ? shortened(ack.getError()) : null,
+                        ack.getBatchEvents(),
+                        nowNanos);
+            }
+            case RESUME -> {
+                ConsumeRequest.Resume resume = message.getResume();
+                if (resume.getAfterOrdinal() < -1) {
+                    throw RefusedException.invalid("resume.after_ordinal", "is below -1");
+                }
+                node.places().requireNotInFuture("resume.after_ordinal", resume.getAfterOrdinal());
+                dispatcher.onResume(
+                        resume.getGeneration(),
+                        resume.hasAfterOrdinal()
+                                ? OptionalLong.of(resume.getAfterOrdinal())
+                                : OptionalLong.empty());
+            }
+            case MESSAGE_NOT_SET -> {}
+        }
+    }
+
+    private static String shortened(String error) {
+        return error.codePointCount(0, error.length()) <= ERROR_LENGTH_MAX
+                ? error
+                : error.substring(0, error.offsetByCodePoints(0, ERROR_LENGTH_MAX));
+    }
+
+    /// {@return whether another step should follow at once}
+    boolean step(long nowNanos) {
+        try {
+            boolean hasMore = dispatcher.step(nowNanos);
+            feeds.maintain(nowNanos);
+            Refusal failure = feeds.failure();
+            if (failure != null) {
+                call.close(failure);
+            }
+            return hasMore;
+        } finally {
+            holdMemory(dispatcher.queuedBytes());
+        }
+    }
+
+    /// Sets the size of the member's events in the node's budget.
+    void holdMemory(long bytes) {
+        node.memory().take(bytes - takenBytes);
+        takenBytes = bytes;
+    }
+
+    @Override
+    public EventFeed open(long after, List<StreamKey> streams, ByteBuffer origin) {
+        return feeds.open(GroupOrigin.of(after, origin), streams);
+    }
+
+    @Override
+    public void send(Report report) {
+        node.leader().send(report);
+    }
+
+    private void send(ConsumeResponse.Builder response) {
+        call.send(EncodedMessage.of(response.build().toByteArray()));
+    }
+
+    @Override
+    public void deliver(Batch batch) {
+        ProtoOutput out = ThreadLocalOutput.take();
+        batch.payloads().forEach(out::raw);
+        out.number(ConsumeResponse.Batch.ID_FIELD_NUMBER, batch.id());
+        out.number(ConsumeResponse.Batch.GENERATION_FIELD_NUMBER, batch.generation());
+        out.unsigned(ConsumeResponse.Batch.ATTEMPT_FIELD_NUMBER, batch.attempt());
+        out.zigzag(ConsumeResponse.Batch.REPLAY_UNTIL_ORDINAL_FIELD_NUMBER, batch.replayUntil());
+        out.wrap(ConsumeResponse.BATCH_FIELD_NUMBER);
+        call.send(out.toMessage());
+    }
+
+    @Override
+    public void onAssigned(Dispatcher.Share share) {
+        send(
+                ConsumeResponse.newBuilder()
+                        .setAssigned(
+                                ConsumeResponse.Assigned.newBuilder()
+                                        .setGeneration(share.generation())
+                                        .setShare(share.fraction())
+                                        .setNeedsPosition(share.needsPosition())));
+    }
+
+    @Override
+    public void onEnded(Dispatcher.Ending reason) {
+        RefusedException error =
+                switch (reason) {
+                    case SILENT ->
+                            GroupRefusals.assignmentLost(
+                                    group,
+                                    "it has sent no heartbeat for %d seconds"
+                                            .formatted(
+                                                    TimeUnit.NANOSECONDS.toSeconds(
+                                                            GroupTimings.MEMBER_TIMEOUT_NANOS)));
+                    case REMOVED ->
+                            GroupRefusals.assignmentLost(
+                                    group,
+                                    "the leader has not heard of it in time, or the group was deleted");
+                    case NO_LEADER ->
+                            GroupRefusals.assignmentLost(
+                                    group,
+                                    "node %s cannot reach the leader"
+                                            .formatted(node.context().self()));
+                    case STALE_ANSWER ->
+                            GroupRefusals.assignmentLost(
+                                    group,
+                                    "it has acknowledged a batch that it does not have, or one of an earlier generation");
+                    case GROUP_FULL -> GroupRefusals.tooManyMembers(group);
+                    case INVALID_ANSWER ->
+                            RefusedException.invalid(
+                                    "ack.handled",
+                                    "leaves no event for the error, or exceeds the size of the batch");
+                };
+        call.close(error.refusal());
+    }
+
+    @Override
+    public long freeBytes() {
+        return node.memory().limitBytes() - node.memory().usedBytes();
+    }
+
+    @Override
+    public long micros() {
+        return TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+    }
+}

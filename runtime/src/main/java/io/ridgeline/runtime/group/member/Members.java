@@ -1,0 +1,49 @@
+package io.ridgeline.runtime.group.member;
+
+import io.grpc.ServerCall;
+import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.engine.group.Directive;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.EncodedMessage;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The members that are connected to this node. Thread-safe.
+public final class Members {
+    private final Map<Long, MemberCall> bySession = new ConcurrentHashMap<>();
+    private final SecureRandom random = new SecureRandom();
+
+    /// {@return the listener for a `Consume` call}
+    public ServerCall.Listener<ConsumeRequest> consume(
+            ServerCall<ConsumeRequest, EncodedMessage> call, MemberDependencies node) {
+        int membersMax = node.reads().settings().subscriptionsMax();
+        node.context().requireNotStopping();
+        if (bySession.size() >= membersMax) {
+            throw RefusedException.of(
+                    ErrorCode.OVERLOADED,
+                    "this node has %d members of groups already (ridgeline.limits.subscriptions)"
+                            .formatted(membersMax));
+        }
+        long session = random.nextLong() | 1;
+        MemberCall member = new MemberCall(call, node, session, () -> bySession.remove(session));
+        bySession.put(session, member);
+        member.start();
+        return member;
+    }
+
+    /// Passes a message of the leader to its member.
+    public void onDirective(Directive directive) {
+        MemberCall member = bySession.get(directive.session());
+        if (member != null) {
+            member.onDirective(directive);
+        }
+    }
+
+    /// Ends all calls, because the node is stopping.
+    public void stop() {
+        bySession.values().forEach(member -> member.end(Refusal.stopping()));
+    }
+}
