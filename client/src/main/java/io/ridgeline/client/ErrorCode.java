@@ -80,8 +80,10 @@ public enum ErrorCode {
     CANCELLED,
     /// The server's answer is malformed, or unknown to this version of the client.
     UNRECOGNIZED,
-/// A member was removed from its consumer group, and must join again. The Java client does so by itself.
-ASSIGNMENT_LOST,
-/// A consumer group will not handle a write until an operator acts: its stream is parked, or the group is paused or stopped.
-GROUP_BLOCKED
+    /// A member was removed from its consumer group, and must join again. The Java client does so
+    /// by itself.
+    ASSIGNMENT_LOST,
+    /// A consumer group will not handle a write until an operator acts: its stream is parked, or
+    /// the group is paused or stopped.
+    GROUP_BLOCKED
 }

@@ -389,6 +389,19 @@ public final class RidgelineClient implements AutoCloseable {
         return new Schemas(unaryCalls, nodes);
     }
 
+    /// {@return a consumer group, to join it or to wait for it}
+    ///
+    /// @param name 1 to 100 characters a-z, A-Z, 0-9, `.`, `_` and `-`, beginning with a letter or
+    ///   a digit
+    public Group group(String name) {
+        return new Group(feeds, name);
+    }
+
+    /// {@return the commands for consumer groups}
+    public Groups groups() {
+        return new Groups(unaryCalls, nodes);
+    }
+
     /// {@return the users of the cluster}
     public Users users() {
         return new Users(unaryCalls, nodes);

@@ -71,6 +71,8 @@ public abstract sealed class RidgelineException extends RuntimeException
                     WOULD_LOSE_REDUNDANCY,
                     UPGRADE_REQUIRED,
                     LOCKED,
+                    ASSIGNMENT_LOST,
+                    GROUP_BLOCKED,
                     UNAVAILABLE,
                     CANCELLED ->
                     failure.outcome() == Outcome.UNKNOWN

@@ -225,7 +225,10 @@ public record Failure(
     /// {@return whether the same request may succeed later, here or at another node}
     boolean isTransient() {
         return switch (code) {
-            case NOT_COORDINATOR, LOCKED, ASSIGNMENT_LOST, NOT_REPLICA,
+            case NOT_COORDINATOR,
+                    LOCKED,
+                    ASSIGNMENT_LOST,
+                    NOT_REPLICA,
                     QUORUM_UNAVAILABLE,
                     OVERLOADED,
                     TIMEOUT,

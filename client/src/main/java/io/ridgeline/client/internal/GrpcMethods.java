@@ -3,6 +3,8 @@ package io.ridgeline.client.internal;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
+import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
@@ -25,6 +27,12 @@ final class GrpcMethods {
     static final MethodDescriptor<List<byte[]>, List<ShortReadResults.Result>> SHORT_READS =
             EventStoreGrpc.getShortReadsMethod().toBuilder(
                             BytesMarshaller.INSTANCE, ShortReadResults.MARSHALLER)
+                    .build();
+
+    static final MethodDescriptor<ConsumeRequest, List<byte[]>> CONSUME =
+            ConsumerGroupsGrpc.getConsumeMethod().toBuilder(
+                            ProtoUtils.marshaller(ConsumeRequest.getDefaultInstance()),
+                            BytesMarshaller.INSTANCE)
                     .build();
 
     private GrpcMethods() {}

@@ -1,6 +1,7 @@
 package io.ridgeline.client.internal;
 
 import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.Outcome;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -36,6 +37,8 @@ public final class NodeSelector {
     private enum Needed {
         /// One node that holds the requested partitions.
         ONE_NODE,
+        /// Any node, but no second one after an unknown outcome.
+        ONE_ATTEMPT,
         /// Several nodes, if none holds all partitions. The caller then splits the request.
         SEVERAL_NODES,
         /// The coordinator of the partition.
@@ -59,6 +62,12 @@ public final class NodeSelector {
     public static NodeSelector any(Nodes nodes, boolean divisible) {
         return new NodeSelector(
                 nodes, List::of, () -> {}, divisible ? Needed.SEVERAL_NODES : Needed.ONE_NODE);
+    }
+
+    /// {@return a selector for a command that any node can take, and that must not be repeated if
+    /// it may have taken effect}
+    public static NodeSelector once(Nodes nodes) {
+        return new NodeSelector(nodes, List::of, () -> {}, Needed.ONE_ATTEMPT);
     }
 
     /// {@return a selector for a write that any node can take} It begins with the coordinator of
@@ -135,7 +144,9 @@ public final class NodeSelector {
 
     /// {@return whether another attempt may succeed}
     boolean mayRetry(Failure failure) {
-        if (nodes.isBehind(failure)) {
+        if (needed == Needed.ONE_ATTEMPT) {
+            return failure.isTransient() && failure.outcome() != Outcome.UNKNOWN;
+        } else if (nodes.isBehind(failure)) {
             return needed != Needed.COORDINATOR_OF_EVENT;
         }
         return failure.isTransient()

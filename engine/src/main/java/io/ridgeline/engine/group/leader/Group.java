@@ -37,7 +37,7 @@ public final class Group {
     final List<HashRange> ranges;
 
     /// By session, the oldest first.
-    final SequencedMap<Long, GroupMember> members = new LinkedHashMap<>();
+    final SequencedMap<Long, MemberState> members = new LinkedHashMap<>();
 
     GroupSettings settings;
     ByteBuffer origin = ByteBuffer.allocate(0);
@@ -92,7 +92,7 @@ public final class Group {
     }
 
     /// {@return the members, the oldest first}
-    public Collection<GroupMember> members() {
+    public Collection<MemberState> members() {
         return Collections.unmodifiableCollection(members.values());
     }
 
@@ -136,7 +136,7 @@ public final class Group {
     }
 
     /// {@return the ranges that a member has not released}
-    public List<Assignment.Range> rangesOf(GroupMember member) {
+    public List<Assignment.Range> rangesOf(MemberState member) {
         List<Assignment.Range> owned = new ArrayList<>();
         for (int index = 0; index < ranges.size(); index++) {
             HashRange range = ranges.get(index);
@@ -153,7 +153,7 @@ public final class Group {
         return owned;
     }
 
-    Assignment assignmentOf(GroupMember member) {
+    Assignment assignmentOf(MemberState member) {
         return new Assignment(
                 settings,
                 origin,

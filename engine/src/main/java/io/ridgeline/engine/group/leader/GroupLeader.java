@@ -62,7 +62,7 @@ public final class GroupLeader {
     private final Group.Context context = new Changes();
 
     // The messages of the next flush.
-    private final Map<GroupMember, Group> unanswered = new LinkedHashMap<>();
+    private final Map<MemberState, Group> unanswered = new LinkedHashMap<>();
     private final List<Refused> refusals = new ArrayList<>();
 
     private boolean hasBegun;
@@ -104,7 +104,7 @@ public final class GroupLeader {
     public void delete(Group group) {
         groups.remove(group.name());
         log.onRevised(group.name());
-        for (GroupMember member : group.members()) {
+        for (MemberState member : group.members()) {
             if (member.node != null) {
                 refusals.add(
                         new Refused(member.node, new Directive.Removed(member.session, false)));
@@ -139,7 +139,7 @@ public final class GroupLeader {
         if (joins) {
             join(group, report.session());
         }
-        GroupMember member = group.members.get(session);
+        MemberState member = group.members.get(session);
         if (member != null && report.sequence() > member.sequence) {
             take(group, member, report, nowNanos);
             member.node = from;
@@ -152,7 +152,7 @@ public final class GroupLeader {
 
     private static void join(Group group, Report.Session session) {
         if (group.members.size() < MEMBERS_MAX || group.members.containsKey(session.previous())) {
-            group.members.put(session.id(), new GroupMember(session.id(), session.member()));
+            group.members.put(session.id(), new MemberState(session.id(), session.member()));
             if (group.members.containsKey(session.previous())) {
                 group.remove(session.previous());
             } else {
@@ -161,7 +161,7 @@ public final class GroupLeader {
         }
     }
 
-    private void take(Group group, GroupMember member, Report report, long nowNanos) {
+    private void take(Group group, MemberState member, Report report, long nowNanos) {
         if (member.sequence > 0) {
             group.handledEvents += report.activity().handled() - member.activity.handled();
             group.failures += report.activity().failures() - member.activity.failures();
@@ -192,7 +192,7 @@ public final class GroupLeader {
             return;
         }
         for (Group group : groups.values()) {
-            for (GroupMember member : List.copyOf(group.members.values())) {
+            for (MemberState member : List.copyOf(group.members.values())) {
                 if (member.sequence == 0 || nowNanos - member.expiresAtNanos >= 0) {
                     group.remove(member.session);
                 }
@@ -252,7 +252,7 @@ public final class GroupLeader {
         hasWrittenInTurn = false;
     }
 
-    private void renew(GroupMember member, Group group) {
+    private void renew(MemberState member, Group group) {
         if (member.node != null && member.equals(group.members.get(member.session))) {
             Assignment assignment =
                     member.revision == group.revision ? null : group.assignmentOf(member);

@@ -142,7 +142,7 @@ final class GroupRecords {
         group.pauseReason = in.string();
         group.revision = in.size();
         group.members.clear();
-        GroupCodec.list(in, _ -> new GroupMember(in.u64(), in.string()))
+        GroupCodec.list(in, _ -> new MemberState(in.u64(), in.string()))
                 .forEach(member -> group.members.put(member.session, member));
         readRuns(
                 group.ranges,

@@ -6,7 +6,7 @@ import io.ridgeline.api.v1.RetryPolicy;
 import io.ridgeline.engine.group.Assignment;
 import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.leader.Group;
-import io.ridgeline.engine.group.leader.GroupMember;
+import io.ridgeline.engine.group.leader.MemberState;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.spi.event.Ordinals;
 import java.util.List;
@@ -20,7 +20,7 @@ record GroupStatuses(NodeContext context, LagMonitor lags) {
 
     GroupStatus withMembers(Group group) {
         GroupStatus.Builder status = describe(group);
-        for (GroupMember member : group.members()) {
+        for (MemberState member : group.members()) {
             List<Assignment.Range> ranges = group.rangesOf(member);
             status.addMembersBuilder()
                     .setName(member.name())
@@ -62,7 +62,7 @@ record GroupStatuses(NodeContext context, LagMonitor lags) {
         return status;
     }
 
-    private static long busyMillis(GroupMember member) {
+    private static long busyMillis(MemberState member) {
         return TimeUnit.NANOSECONDS.toMillis(member.activity().busyNanos());
     }
 

@@ -5,7 +5,7 @@ import io.ridgeline.spi.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /// A member, as the leader knows it.
-public final class GroupMember {
+public final class MemberState {
     final long session;
     private final String name;
 
@@ -18,7 +18,7 @@ public final class GroupMember {
     @Nullable NodeId node;
     Report.Activity activity = Report.Activity.NONE;
 
-    GroupMember(long session, String name) {
+    MemberState(long session, String name) {
         this.session = session;
         this.name = name;
     }

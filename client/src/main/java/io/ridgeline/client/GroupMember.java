@@ -1,0 +1,345 @@
+package io.ridgeline.client;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.api.v1.ConsumeResponse;
+import io.ridgeline.api.wire.MalformedProtoException;
+import io.ridgeline.api.wire.ProtoReader;
+import io.ridgeline.client.internal.Failure;
+import io.ridgeline.client.internal.FailureException;
+import io.ridgeline.client.internal.FeedFactory;
+import io.ridgeline.client.internal.GroupCall;
+import io.ridgeline.client.internal.Membership;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
+
+/// A running member of a [Group]. It joins again by itself after any failure that may pass.
+/// Thread-safe.
+///
+/// Its threads are daemon threads. Close it before its client, so that no event is repeated.
+public final class GroupMember implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(GroupMember.class.getName());
+
+    /// Learns of failures, on the threads of the member.
+    public interface Listener {
+        /// The handler has failed for an event, which is retried or parked.
+        default void onFailed(RecordedEvent event, Delivery delivery, Throwable failure) {}
+
+        /// The member has lost its node, or could not join, and tries again. Called once until it
+        /// has joined.
+        default void onDisconnected(RidgelineException reason) {}
+    }
+
+    private final FeedFactory feeds;
+    private final String group;
+    private final GroupBatches batches;
+    private final GroupHandler.@Nullable StoredPosition position;
+    private final Listener listener;
+    private final Membership membership;
+    private final ExecutorService handlers;
+    private final Set<Thread> handlerThreads = ConcurrentHashMap.newKeySet();
+
+    /// Each handler holds the read lock while it runs.
+    private final ReadWriteLock running = new ReentrantReadWriteLock();
+
+    private final CompletableFuture<Boolean> firstAttempt = new CompletableFuture<>();
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private volatile boolean isClosing;
+    private volatile boolean isConnected;
+    private volatile double share;
+    private volatile @Nullable RidgelineException problem;
+
+    /// @param listener null to log failures
+    GroupMember(
+            FeedFactory feeds,
+            ConsumeRequest.Join join,
+            GroupBatches batches,
+            GroupHandler.@Nullable StoredPosition position,
+            @Nullable Listener listener) {
+        this.feeds = feeds;
+        this.group = join.getGroup();
+        this.batches = batches;
+        this.position = position;
+        this.listener = listener == null ? new Logging(group) : listener;
+        membership = new Membership(feeds, join, new Messages());
+        handlers =
+                Executors.newFixedThreadPool(
+                        join.getBatches(),
+                        task -> {
+                            Thread thread = thread(task, "-" + (handlerThreads.size() + 1));
+                            handlerThreads.add(thread);
+                            return thread;
+                        });
+    }
+
+    private Thread thread(Runnable task, String suffix) {
+        Thread thread = new Thread(task, "ridgeline-group-" + group + suffix);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /// Blocks for the first attempt to join.
+    void start() {
+        thread(this::run, "").start();
+        try {
+            RidgelineException.await(firstAttempt, RidgelineClient.INTERRUPTED);
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private void run() {
+        Throwable failure = null;
+        try {
+            membership.run();
+        } catch (FailureException e) {
+            failure = RidgelineException.of(e.failure());
+        } catch (Throwable e) {
+            failure = e;
+        }
+        isConnected = false;
+        share = 0;
+        handlers.shutdown();
+        if (failure == null || (isClosing && failure instanceof RidgelineException)) {
+            done.complete(null);
+            return;
+        }
+        boolean isThrown = firstAttempt.completeExceptionally(failure);
+        if (!isThrown
+                && listener instanceof Logging
+                && !(failure instanceof RidgelineException known
+                        && known.code() == ErrorCode.CANCELLED)) {
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "the member of group " + group + " has ended",
+                    failure);
+        }
+        done.completeExceptionally(failure);
+    }
+
+    /// {@return the name of the group}
+    public String group() {
+        return group;
+    }
+
+    /// {@return whether it is in its group at the moment, even if it only stands by}
+    public boolean isConnected() {
+        return isConnected;
+    }
+
+    /// {@return its share of the streams, from 0 to 1} It is 0 while it stands by, and while the
+    /// group is paused or stopped.
+    public double share() {
+        return share;
+    }
+
+    /// {@return the reason why it is trying to join; empty while it is connected}
+    public Optional<RidgelineException> problem() {
+        return Optional.ofNullable(problem);
+    }
+
+    /// {@return a future that completes when the member has been closed} It fails if the member
+    /// ends by itself: the group was deleted, its user has lost access, or the client was closed.
+    public CompletableFuture<Void> done() {
+        return done;
+    }
+
+    /// Lets running handlers finish, and hands the streams over to other members at once. Blocks
+    /// until then, unless a handler calls it.
+    @Override
+    public void close() {
+        isClosing = true;
+        if (handlerThreads.contains(Thread.currentThread())) {
+            thread(this::leave, "-closing").start();
+        } else {
+            leave();
+        }
+    }
+
+    private void leave() {
+        try {
+            awaitHandlers();
+            membership.leave();
+        } catch (InterruptedException e) {
+            thread(this::leave, "-closing").start();
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void awaitHandlers() throws InterruptedException {
+        running.writeLock().lockInterruptibly();
+        running.writeLock().unlock();
+    }
+
+    /// Runs a handler, unless its call has ended or the member is closing.
+    private void execute(GroupCall call, Runnable handler) {
+        handlers.execute(() -> {
+            running.readLock().lock();
+            try {
+                if (goesOn(call)) {
+                    handler.run();
+                }
+            } catch (Throwable e) {
+                // Otherwise the group would wait for this answer for ever.
+                call.cancel(
+                        Failure.of(
+                                ErrorCode.ASSIGNMENT_LOST,
+                                Outcome.NOTHING_HAPPENED,
+                                "the member has left group %s for a moment: %s"
+                                        .formatted(group, e)));
+            } finally {
+                running.readLock().unlock();
+            }
+        });
+    }
+
+    private boolean goesOn(GroupCall call) {
+        return !isClosing && call.isOpen();
+    }
+
+    private void handle(GroupCall call, GroupBatches.Batch batch) {
+        // The appends of the handler must follow their causes.
+        feeds.session()
+                .noteOrdinal(
+                        batch.events().stream().mapToLong(RecordedEvent::ordinal).max().orElse(0));
+        GroupBatches.Result result = batches.handle(batch, () -> goesOn(call));
+        ConsumeRequest.Builder answer = ConsumeRequest.newBuilder();
+        ConsumeRequest.Ack.Builder ack =
+                answer.getAckBuilder()
+                        .setBatch(batch.id())
+                        .setGeneration(batch.generation())
+                        .setHandled(result.handled())
+                        .setBatchEvents(batches.nextSize());
+        Throwable failure = result.failure();
+        if (failure != null) {
+            ack.setError(describe(failure));
+        }
+        call.send(answer);
+        if (failure != null) {
+            listener.onFailed(
+                    batch.events().get(result.handled()),
+                    batch.delivery(batch.isReplay(result.handled())),
+                    failure);
+        }
+    }
+
+    /// The node keeps only the beginning, but would refuse a huge message.
+    private static String describe(Throwable failure) {
+        Throwable root = failure;
+        for (int depth = 0; depth < 10 && root.getCause() != null; depth++) {
+            root = root.getCause();
+        }
+        String text =
+                failure.toString().contains(root.toString())
+                        ? failure.toString()
+                        : failure + ", caused by " + root;
+        return text.substring(0, Math.min(text.length(), 2_000));
+    }
+
+    private void resume(GroupCall call, GroupHandler.StoredPosition stored, long generation) {
+        ConsumeRequest.Builder answer = ConsumeRequest.newBuilder();
+        ConsumeRequest.Resume.Builder resume = answer.getResumeBuilder().setGeneration(generation);
+        try {
+            stored.take(generation).ifPresent(resume::setAfterOrdinal);
+        } catch (Exception e) {
+            // Each attempt is a new assignment, which the group stores.
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+            throw new IllegalStateException("cannot read the stored position: " + e, e);
+        }
+        call.send(answer);
+    }
+
+    private final class Messages implements Membership.Member {
+        @Override
+        public void onMessage(GroupCall call, byte[] message) {
+            ProtoReader in = new ProtoReader(message, 0, message.length);
+            int field = in.field();
+            if (field == ConsumeResponse.BATCH_FIELD_NUMBER) {
+                int size = in.size();
+                execute(
+                        call,
+                        () ->
+                                handle(
+                                        call,
+                                        GroupBatches.Batch.parse(
+                                                message,
+                                                new ProtoReader(
+                                                        message,
+                                                        in.position(),
+                                                        in.position() + size))));
+            } else if (field != 0) {
+                onNotice(call, parse(message));
+            }
+        }
+
+        private ConsumeResponse parse(byte[] message) {
+            try {
+                return ConsumeResponse.parseFrom(message);
+            } catch (InvalidProtocolBufferException e) {
+                throw new MalformedProtoException(String.valueOf(e.getMessage()));
+            }
+        }
+
+        private void onNotice(GroupCall call, ConsumeResponse notice) {
+            if (notice.hasJoined()) {
+                membership.onJoined(notice.getJoined().getSession());
+            }
+            if (notice.hasAssigned()) {
+                share = notice.getAssigned().getShare();
+                problem = null;
+                isConnected = true;
+                firstAttempt.complete(true);
+                GroupHandler.StoredPosition stored = position;
+                if (notice.getAssigned().getNeedsPosition() && stored != null) {
+                    execute(call, () -> resume(call, stored, notice.getAssigned().getGeneration()));
+                }
+            }
+        }
+
+        @Override
+        public void awaitHandlers() throws InterruptedException {
+            isConnected = false;
+            share = 0;
+            GroupMember.this.awaitHandlers();
+        }
+
+        @Override
+        public void onDisconnected(Failure reason) {
+            boolean isNew = problem == null;
+            RidgelineException failure = RidgelineException.of(reason);
+            problem = failure;
+            firstAttempt.complete(false);
+            if (isNew) {
+                listener.onDisconnected(failure);
+            }
+        }
+    }
+
+    private record Logging(String group) implements Listener {
+        @Override
+        public void onFailed(RecordedEvent event, Delivery delivery, Throwable failure) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "group %s: attempt %d has failed for version %d of stream %s"
+                            .formatted(group, delivery.attempt(), event.version(), event.stream()),
+                    failure);
+        }
+
+        @Override
+        public void onDisconnected(RidgelineException reason) {
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "group %s: joining again: %s".formatted(group, reason.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.ridgeline.client;
+
+import io.ridgeline.client.internal.Micros;
+import java.time.Instant;
+
+/// A stream of a group with an event that has failed too often. Its later events wait.
+public final class ParkedStream {
+    private final io.ridgeline.api.v1.ParkedStream message;
+
+    ParkedStream(io.ridgeline.api.v1.ParkedStream message) {
+        this.message = message;
+    }
+
+    /// {@return the stream}
+    public String stream() {
+        return message.getStream();
+    }
+
+    /// {@return its partition key}
+    public String partitionKey() {
+        return message.getPartitionKey().isEmpty() ? stream() : message.getPartitionKey();
+    }
+
+    /// {@return the version of the failed event}
+    public long version() {
+        return message.getVersion();
+    }
+
+    /// {@return the ordinal of the failed event}
+    public long ordinal() {
+        return message.getOrdinal();
+    }
+
+    /// {@return the first 500 characters of the handler's last error}
+    public String error() {
+        return message.getError();
+    }
+
+    /// {@return the number of attempts}
+    public int attempts() {
+        return message.getAttempts();
+    }
+
+    /// {@return the time of the last attempt}
+    public Instant parkedAt() {
+        return Micros.toInstant(message.getParkedMicros());
+    }
+
+    @Override
+    public String toString() {
+        return "%s at version %d: %s".formatted(stream(), version(), error());
+    }
+}

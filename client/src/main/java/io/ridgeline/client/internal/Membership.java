@@ -1,0 +1,102 @@
+package io.ridgeline.client.internal;
+
+import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.Outcome;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps a member in its group: joins at any node, and again after each failure that may pass.
+public final class Membership {
+    private final FeedFactory feeds;
+    private final Member member;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final ConsumeRequest.Join.Builder join;
+    private volatile @Nullable GroupCall call;
+    private volatile long session;
+
+    /// The side that handles events.
+    public interface Member extends GroupCall.Receiver {
+        /// Waits until no handler is running. The call has ended, so no further one begins.
+        void awaitHandlers() throws InterruptedException;
+
+        /// A call has failed, and another one will follow.
+        void onDisconnected(Failure reason);
+    }
+
+    public Membership(FeedFactory feeds, ConsumeRequest.Join join, Member member) {
+        this.feeds = feeds;
+        this.join = join.toBuilder();
+        this.member = member;
+    }
+
+    /// Notes that the current call was admitted.
+    public void onJoined(long newSession) {
+        session = newSession;
+    }
+
+    /// Runs until [#leave].
+    ///
+    /// @throws FailureException if no further attempt can succeed
+    public void run() throws InterruptedException {
+        Nodes nodes = feeds.nodes();
+        NodeSelector selector = NodeSelector.any(nodes, false);
+        for (int failures = 1; closed.getCount() > 0; failures++) {
+            Node node = selector.next(System.nanoTime());
+            Failure hopeless =
+                    nodes.isClosed()
+                            ? Failure.of(
+                                    ErrorCode.CANCELLED,
+                                    Outcome.NOTHING_HAPPENED,
+                                    "the client was closed")
+                            : node == null
+                                    ? nodes.hopeless(feeds.options().failFast() && session == 0)
+                                    : null;
+            if (hopeless != null) {
+                throw hopeless.toException();
+            }
+            long before = session;
+            Failure failure = node == null ? null : attempt(node);
+            failures = session == before ? failures : 1;
+            if (node != null && failure != null && closed.getCount() > 0 && !nodes.isClosed()) {
+                if (!failure.isTransient()) {
+                    throw failure.toException();
+                }
+                UnaryCalls.note(node, failure);
+                selector.failed(node, failure);
+                member.onDisconnected(failure);
+            }
+            boolean unused = closed.await(Backoff.millis(failures), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private @Nullable Failure attempt(Node node) throws InterruptedException {
+        if (session != 0) {
+            // A group that was deleted in the meantime stays deleted.
+            join.clearCreate().setPreviousSession(session);
+        }
+        GroupCall next = new GroupCall(node);
+        synchronized (this) {
+            if (closed.getCount() == 0) {
+                return null;
+            }
+            next.start(join.build(), member);
+            call = next;
+        }
+        Failure failure = next.keepAlive();
+        member.awaitHandlers();
+        return UnaryCalls.notHappened(failure, node);
+    }
+
+    /// Leaves the group, and ends [#run].
+    public void leave() throws InterruptedException {
+        synchronized (this) {
+            closed.countDown();
+        }
+        GroupCall last = call;
+        if (last != null) {
+            last.leave();
+        }
+    }
+}
