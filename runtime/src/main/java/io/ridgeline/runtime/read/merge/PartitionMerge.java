@@ -202,12 +202,13 @@ public final class PartitionMerge implements AutoCloseable {
                                     .ordinalAt(place.getValue()));
         }
         latestPlace = OptionalLong.of(latest);
-        if (range.last() == Long.MAX_VALUE) {
+        if (range.last() == Long.MAX_VALUE && !places.isEmpty()) {
             merge.awaitClosing(latest);
         }
     }
 
-    /// Makes an ordered merge wait until a time is closed, even if it has no event to deliver.
+    /// Makes an ordered merge wait until a time is closed, even if it has no event to deliver. Not
+    /// for a merge that begins at a position, which sets that time itself.
     public void awaitClosing(long time) {
         merge.awaitClosing(time);
     }
