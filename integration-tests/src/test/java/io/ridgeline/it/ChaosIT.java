@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 /// Longer runs: `-Dit.chaos.runs=20 -Dit.chaos.seconds=60`; with more nodes than replicas:
 /// `-Dit.chaos.spread.seconds=60 -Dit.chaos.nodes=5`; with PostgreSQL:
 /// `-Dit.chaos.mixed.seconds=60`; with layout changes: `-Dit.chaos.layout.seconds=60`; with
-/// transactions over several keys: `-Dit.chaos.transfers.seconds=60`. To repeat a run:
-/// `-Dit.seed=`.
+/// transactions over several keys: `-Dit.chaos.transfers.seconds=60`; with consumer groups:
+/// `-Dit.chaos.groups.seconds=60`. To repeat a run: `-Dit.seed=`.
 @Tag("ci")
 class ChaosIT {
     @Test
@@ -32,6 +32,14 @@ class ChaosIT {
                 "spread",
                 TestEnvironment.setting("it.chaos.spread.seconds", 12),
                 (folder, seed) -> new ChaosRun(folder, nodes, seed, false).withSlowClock());
+    }
+
+    @Test
+    void consumerGroupsCountEachEventOnceDespiteFaults() throws Exception {
+        run(
+                "groups",
+                TestEnvironment.setting("it.chaos.groups.seconds", 15),
+                (folder, seed) -> new ChaosRun(folder, 3, seed, false).withGroups());
     }
 
     /// One node stores its data in PostgreSQL, and the other two in files.

@@ -3,13 +3,11 @@ package io.ridgeline.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.it.process.Command;
+import io.ridgeline.it.process.Example;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.TestEnvironment;
-import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,8 +15,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPath;
 import javax.xml.xpath.XPathConstants;
@@ -37,25 +33,27 @@ class QuickstartIT {
     @Test
     void secondRunResumesFromTheCheckpoint() throws Exception {
         Path folder = TestEnvironment.folder(QuickstartIT.class, "run");
-        Path classes = compile(folder);
+        Example example = new Example("java-quickstart", folder);
         try (Node node = Node.on(folder.resolve("data")).start()) {
             // 2 events on one account, 20 concurrent ones and a repeated one on the other
-            assertThat(run(folder, classes, node))
+            assertThat(run(example, node))
                     .containsExactly(
                             "refused: cannot withdraw 100000000 of 7000",
                             "duplicate: true",
-                            "{account-alice=7000, account-bob=2500} after 23 new events");
-            assertThat(run(folder, classes, node))
+                            "alice: 7000 at version 1",
+                            "bob: 2500 at version 20");
+            assertThat(run(example, node))
                     .containsExactly(
                             "refused: cannot withdraw 100000000 of 14000",
                             "duplicate: true",
-                            "{account-alice=14000, account-bob=5000} after 23 new events");
+                            "alice: 14000 at version 3",
+                            "bob: 5000 at version 41");
 
             // Reading again could never resolve the conflict with a stream without events.
             try (RidgelineClient client = RidgelineClient.connect("127.0.0.1:" + node.port())) {
                 client.trim("account-alice").keepLast(0).send();
             }
-            assertThat(start(folder, classes, node).err())
+            assertThat(start(example, node).err())
                     .contains("a trim has deleted versions 0 to 3 of stream account-alice");
         }
     }
@@ -78,7 +76,7 @@ class QuickstartIT {
     @Test
     void guideQuotesTheExample() throws IOException {
         StringBuilder code = new StringBuilder();
-        for (Path source : sources()) {
+        for (Path source : Example.sources("java-quickstart")) {
             code.append(withoutIndentation(Files.readString(source)));
         }
         Matcher excerpts =
@@ -91,55 +89,14 @@ class QuickstartIT {
         assertThat(found).isNotEmpty().allSatisfy(excerpt -> assertThat(code).contains(excerpt));
     }
 
-    private static List<String> run(Path folder, Path classes, Node node) {
-        Outcome outcome = start(folder, classes, node);
+    private static List<String> run(Example example, Node node) {
+        Outcome outcome = start(example, node);
         assertThat(outcome.exit()).as(outcome.err()).isZero();
         return outcome.out().lines().toList();
     }
 
-    private static Outcome start(Path folder, Path classes, Node node) {
-        return Command.of(
-                        folder,
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-classpath",
-                        classes + File.pathSeparator + System.getProperty("java.class.path"),
-                        "com.example.accounts.Quickstart",
-                        "127.0.0.1:" + node.port())
-                .run();
-    }
-
-    /// Compiles the example against the client alone, without other dependencies of the tests.
-    private static Path compile(Path folder) throws IOException, URISyntaxException {
-        Path classes = Files.createDirectories(folder.resolve("classes"));
-        Path client =
-                Path.of(
-                        RidgelineClient.class
-                                .getProtectionDomain()
-                                .getCodeSource()
-                                .getLocation()
-                                .toURI());
-        List<String> arguments =
-                new ArrayList<>(
-                        List.of(
-                                "-d",
-                                classes.toString(),
-                                "-classpath",
-                                client.toString(),
-                                "-proc:none",
-                                "--release",
-                                "17"));
-        sources().forEach(source -> arguments.add(source.toString()));
-        int result =
-                ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, null, arguments.toArray(String[]::new));
-        assertThat(result).as("exit code of the compiler").isZero();
-        return classes;
-    }
-
-    private static List<Path> sources() throws IOException {
-        try (Stream<Path> files = Files.walk(EXAMPLE.resolve("src/main/java"))) {
-            return files.filter(file -> file.toString().endsWith(".java")).toList();
-        }
+    private static Outcome start(Example example, Node node) {
+        return example.command("com.example.accounts.Quickstart", "127.0.0.1:" + node.port()).run();
     }
 
     private static Document parse(Path pom) throws Exception {

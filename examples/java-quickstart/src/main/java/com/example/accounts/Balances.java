@@ -1,100 +1,56 @@
 package com.example.accounts;
 
-import io.ridgeline.client.EventHandler;
-import io.ridgeline.client.Position;
+import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.Source;
-import io.ridgeline.client.Subscription;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 
-/// A projection: the balances of all accounts, in a file.
+/// A projection: the balance of each account, in a file. Any number of instances can run.
 ///
-/// The file also has the position up to which events are included. Both are replaced together, so
-/// each event counts exactly once, wherever the program stops. With a database, write both in one
-/// transaction.
-public final class Balances implements EventHandler {
-    private final Path file;
-    private final Map<String, Long> balances = new TreeMap<>();
-    private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
-    private Position position = Position.START;
-    private long eventsSeen;
+/// The file also has the version of the last event, so one that is repeated after a crash counts
+/// once.
+public record Balances(Path folder) {
+    /// Runs an instance until it is stopped.
+    ///
+    /// @param args the address of a node, and the folder for the balances; both are optional
+    public static void main(String[] args) {
+        RidgelineClient client =
+                RidgelineClient.connect(args.length > 0 ? args[0] : "localhost:8080");
+        GroupMember member =
+                new Balances(Path.of(args.length > 1 ? args[1] : "balances")).start(client);
+        Runtime.getRuntime().addShutdownHook(new Thread(member::close));
+        member.done().join();
+    }
 
-    /// Loads the balances and their position, if the file exists.
-    public Balances(Path file) throws IOException {
-        this.file = file;
-        if (Files.exists(file)) {
-            List<String> lines = Files.readAllLines(file);
-            position = Position.parse(lines.get(0));
-            for (String line : lines.subList(1, lines.size())) {
-                int space = line.indexOf(' ');
-                balances.put(line.substring(space + 1), Long.parseLong(line.substring(0, space)));
-            }
+    /// Joins the instances that share the accounts.
+    public GroupMember start(RidgelineClient client) {
+        return client.group("balances")
+                .streamPrefix(Accounts.STREAM_PREFIX)
+                .shared()
+                .start(this::apply);
+    }
+
+    private void apply(RecordedEvent event) throws IOException {
+        String[] stored = load(event.stream()).split(" at version ");
+        if (event.version() > Long.parseLong(stored[1])) {
+            Account account = new Account(Long.parseLong(stored[0])).apply(event);
+            Path next = Files.createTempFile(Files.createDirectories(folder), "new", null);
+            Files.writeString(next, account.balance() + " at version " + event.version());
+            Files.move(next, file(event.stream()), StandardCopyOption.ATOMIC_MOVE);
         }
     }
 
-    /// Starts to follow all accounts, from the last checkpoint on.
-    public Subscription start(RidgelineClient client) {
-        Subscription subscription =
-                client.subscribe(Source.all())
-                        .ordered()
-                        .streamPrefix(Accounts.STREAM_PREFIX)
-                        .after(position)
-                        .start(this);
-        subscription.done().whenComplete((ended, failure) -> {
-            if (failure != null) {
-                caughtUp.completeExceptionally(failure);
-            }
-        });
-        return subscription;
+    /// Returns the balance of an account's stream.
+    public String load(String stream) throws IOException {
+        return Files.exists(file(stream)) ? Files.readString(file(stream)) : "0 at version -1";
     }
 
-    @Override
-    public void onEvent(RecordedEvent event) {
-        long change = Account.NEW.apply(event).balance();
-        balances.merge(event.stream(), change, Long::sum);
-        eventsSeen++;
-    }
-
-    @Override
-    public void onCheckpoint(Position checkpoint) {
-        save(checkpoint);
-    }
-
-    @Override
-    public void onCaughtUp(Position checkpoint) {
-        save(checkpoint);
-        caughtUp.complete(null);
-    }
-
-    private void save(Position checkpoint) {
-        List<String> lines = new ArrayList<>();
-        lines.add(checkpoint.toString());
-        balances.forEach((stream, balance) -> lines.add(balance + " " + stream));
-        try {
-            Path next = Files.write(file.resolveSibling(file.getFileName() + ".new"), lines);
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // ends the subscription
-        }
-    }
-
-    /// Waits until the events that existed at the start are included.
-    public void awaitCaughtUp() {
-        caughtUp.join();
-    }
-
-    @Override
-    public String toString() {
-        return balances + " after " + eventsSeen + " new events";
+    private Path file(String stream) {
+        return folder.resolve(URLEncoder.encode(stream, StandardCharsets.UTF_8));
     }
 }

@@ -1,19 +1,21 @@
 package com.example.accounts;
 
 import io.ridgeline.client.Append;
+import io.ridgeline.client.GroupMember;
+import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.Subscription;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.IntStream;
 
-/// Changes two accounts, and prints the balances of all.
+/// Changes two accounts, and prints their balances from the projection.
 public final class Quickstart {
     private Quickstart() {}
 
-    /// @param args the address of a node, and the file for the balances; both are optional
+    /// @param args the address of a node, and the folder for the balances; both are optional
     public static void main(String[] args) throws Exception {
         String server = args.length > 0 ? args[0] : "localhost:8080";
-        Path file = Path.of(args.length > 1 ? args[1] : "balances.txt");
+        Path folder = Path.of(args.length > 1 ? args[1] : "balances");
         // A service leaves out failFast(), and so survives a restart of the cluster.
         try (RidgelineClient client =
                 RidgelineClient.builder().servers(server).failFast().build()) {
@@ -34,13 +36,14 @@ public final class Quickstart {
 
             // A repetition, as after a lost answer: the deposit counts once.
             Append deposit = client.append("account-bob").event(Account.NEW.deposit(5_00));
-            Accounts.send(deposit);
+            Position written = Accounts.send(deposit).position();
             System.out.println("duplicate: " + Accounts.send(deposit).isDuplicate());
 
-            Balances balances = new Balances(file);
-            try (Subscription subscription = balances.start(client)) {
-                balances.awaitCaughtUp();
-                System.out.println(balances);
+            Balances balances = new Balances(folder);
+            try (GroupMember member = balances.start(client)) {
+                client.group("balances").await(written, Duration.ofSeconds(10));
+                System.out.println("alice: " + balances.load("account-alice"));
+                System.out.println("bob: " + balances.load("account-bob"));
             }
         }
     }

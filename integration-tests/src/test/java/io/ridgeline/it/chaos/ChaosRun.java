@@ -36,6 +36,7 @@ public final class ChaosRun {
     private final Random random;
     private boolean changesLayout;
     private boolean runsTransfers;
+    private boolean runsGroups;
     private boolean hasSlowClock;
 
     /// @param folder a new, empty directory
@@ -66,6 +67,12 @@ public final class ChaosRun {
     /// Runs transactions over several keys instead of ordinary appends.
     public ChaosRun withTransfers() {
         runsTransfers = true;
+        return this;
+    }
+
+    /// Runs consumer groups that write to PostgreSQL, instead of the usual clients.
+    public ChaosRun withGroups() {
+        runsGroups = true;
         return this;
     }
 
@@ -119,7 +126,15 @@ public final class ChaosRun {
             }
             cluster.start();
             Nemesis nemesis = new Nemesis(cluster, network, disks, database, random);
-            if (runsTransfers) {
+            if (runsGroups) {
+                try (Projections projections =
+                        new Projections(folder, cluster.addresses(), PARTITIONS, random)) {
+                    nemesis.injectFaults(Duration.ofSeconds(seconds));
+                    projections.finish();
+                }
+                stopAndVerify(cluster);
+                return;
+            } else if (runsTransfers) {
                 try (Transfers transfers =
                         new Transfers(List.of(cluster.addresses().split(",")), random)) {
                     nemesis.injectFaults(Duration.ofSeconds(seconds));

@@ -1,0 +1,206 @@
+package io.ridgeline.it.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ridgeline.client.Append;
+import io.ridgeline.client.IndeterminateException;
+import io.ridgeline.client.LayoutChange;
+import io.ridgeline.client.NotFoundException;
+import io.ridgeline.client.Position;
+import io.ridgeline.client.RefusedException;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.it.process.Command;
+import io.ridgeline.it.process.Example;
+import io.ridgeline.spi.event.Slots;
+import io.ridgeline.storage.postgres.TestDatabase;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.NullMarked;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/// Runs four instances of the example `postgres-projection` beside writers, and kills, freezes and
+/// stops them. Meanwhile, a partition is split and a stream is trimmed. In the end, its tables must
+/// have every amount once; an event out of order would be missing.
+final class Projections implements AutoCloseable {
+    private static final int INSTANCES = 4;
+    private static final int WRITERS = 3;
+    private static final int ACCOUNTS = 40;
+    private static final int MEANINGFUL_COUNT = 100;
+    private static final String TRIMMED = "account-trimmed";
+    private static final List<String> GROUPS = List.of("type-totals", "account-totals");
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private final Path folder;
+    private final TestDatabase server;
+    private final Map<String, String> database;
+    private final Command example;
+    private final RidgelineClient client;
+    private final List<Command.Running> instances = new CopyOnWriteArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<Future<?>> tasks = new ArrayList<>();
+    private final Map<String, Long> amounts = new ConcurrentSkipListMap<>();
+    private final AtomicInteger appends = new AtomicInteger();
+    private volatile boolean finishing;
+
+    Projections(Path folder, String addresses, int partitions, Random seeds) throws Exception {
+        this.folder = folder;
+        server = TestDatabase.start(folder.resolve("totals"), Map.of());
+        database = TestDatabase.with(server.newSettings(), "schema", "public");
+        String url = database.get("url") + "?user=" + database.get("username");
+        example =
+                new Example(
+                                "postgres-projection",
+                                folder,
+                                PGSimpleDataSource.class,
+                                NullMarked.class)
+                        .command("com.example.totals.Main", addresses, url);
+        client = RidgelineClient.connect(addresses);
+        Stream.generate(example::start).limit(INSTANCES).forEach(instances::add);
+        eventually(() ->
+                GROUPS.stream()
+                        .allMatch(
+                                group -> client.groups().status(group).memberCount() == INSTANCES));
+        for (int i = 0; i < WRITERS; i++) {
+            Random random = new Random(seeds.nextLong());
+            repeat(() -> {
+                append("account-" + random.nextInt(ACCOUNTS), 1 + random.nextInt(1_000_000));
+                TimeUnit.MILLISECONDS.sleep(5);
+            });
+        }
+        Random faults = new Random(seeds.nextLong());
+        repeat(() -> disturb(faults));
+        tasks.add(threads.submit(() -> splitAndTrim(partitions)));
+    }
+
+    private interface Step {
+        void run() throws Exception;
+    }
+
+    private void repeat(Step step) {
+        tasks.add(
+                threads.submit(() -> {
+                    while (!finishing) {
+                        step.run();
+                    }
+                    return null;
+                }));
+    }
+
+    private static void eventually(Callable<Boolean> step) {
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .ignoreExceptionsMatching(e ->
+                        e instanceof RefusedException
+                                || e instanceof IndeterminateException
+                                || e instanceof NotFoundException)
+                .until(step);
+    }
+
+    private void append(String stream, long amount) {
+        Append append = client.append(stream).event("Deposited", Long.toString(amount));
+        eventually(() -> append.send() != null);
+        amounts.merge(stream, amount, Long::sum);
+        appends.incrementAndGet();
+    }
+
+    /// Whether the groups get the trimmed events is a race, so they have no amount.
+    private void splitAndTrim(int partitions) {
+        for (int i = 0; i < 20; i++) {
+            append(TRIMMED, 0);
+        }
+        append(TRIMMED, 7);
+        eventually(() -> client.trim(TRIMMED).keepLast(1).send() != null);
+        int ofGroups = Slots.slotOf("$groups") * partitions / Slots.COUNT;
+        eventually(() -> {
+            if (!client.lineage().childrenOf(ofGroups).isEmpty()) {
+                return true;
+            }
+            client.operations().changeLayout(LayoutChange.split(ofGroups));
+            return false;
+        });
+    }
+
+    private void disturb(Random random) throws Exception {
+        TimeUnit.MILLISECONDS.sleep(1_000 + random.nextInt(3_000));
+        int victim = random.nextInt(INSTANCES);
+        Command.Running instance = instances.get(victim);
+        assertThat(instance.process().isAlive()).as(instance.err()).isTrue();
+        String signal = List.of("KILL", "TERM", "STOP").get(random.nextInt(3));
+        System.out.println("chaos: SIG" + signal + " for instance " + victim);
+        signal(instance, signal);
+        if (signal.equals("STOP")) {
+            // Long enough to be replaced, or not.
+            TimeUnit.MILLISECONDS.sleep(4_000 + random.nextInt(5_000));
+            signal(instance, "CONT");
+        } else {
+            instance.await(PATIENCE);
+            instances.set(victim, example.start());
+        }
+    }
+
+    private void signal(Command.Running instance, String signal) {
+        assertThat(
+                        Command.of(
+                                        folder,
+                                        "kill",
+                                        "-" + signal,
+                                        Long.toString(instance.process().pid()))
+                                .run()
+                                .exit())
+                .isZero();
+    }
+
+    /// Ends the load, and checks the tables.
+    void finish() throws Exception {
+        eventually(() -> appends.get() >= MEANINGFUL_COUNT);
+        finishing = true;
+        for (Future<?> task : tasks) {
+            task.get(2 * PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        }
+        for (String group : GROUPS) {
+            eventually(() -> {
+                client.group(group).await(Position.START, PATIENCE);
+                return true;
+            });
+        }
+        assertThat(
+                        TestDatabase.query(
+                                database,
+                                "SELECT string_agg(stream || '=' || amount, ', ' ORDER BY stream COLLATE \"C\") FROM account_total"))
+                .isEqualTo(
+                        amounts.entrySet().stream()
+                                .map(Object::toString)
+                                .collect(Collectors.joining(", ")));
+        assertThat(TestDatabase.query(database, "SELECT amount FROM type_total"))
+                .isEqualTo(
+                        Long.toString(amounts.values().stream().mapToLong(Long::longValue).sum()));
+        System.out.println("chaos: both groups have counted " + appends + " events once");
+    }
+
+    @Override
+    public void close() {
+        finishing = true;
+        threads.shutdownNow();
+        threads.close();
+        instances.forEach(Command.Running::close);
+        client.close();
+        server.close();
+    }
+}
