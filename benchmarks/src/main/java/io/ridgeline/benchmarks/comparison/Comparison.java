@@ -50,6 +50,8 @@ public final class Comparison implements Callable<Integer> {
                     List.of("--seconds", "--warm-up", "--previous"),
                     "--order",
                     List.of("--seconds", "--previous"),
+                    "--groups",
+                    List.of("--seconds"),
                     "--searches",
                     List.of("--in-postgres"),
                     "--commands",
@@ -158,6 +160,9 @@ public final class Comparison implements Callable<Integer> {
             description = "Only measure the cost of the cluster order. Prints a table.")
     boolean onlyOrder;
 
+    @Option(names = "--groups", description = "Only measure consumer groups. Prints a table.")
+    boolean onlyGroups;
+
     @Option(
             names = "--previous",
             paramLabel = "CHECKOUT",
@@ -214,6 +219,10 @@ public final class Comparison implements Callable<Integer> {
                     System.out.print(
                             new WritesTable(root, previous, folder, seconds, warmUpSeconds)
                                     .measure()));
+        }
+        if (onlyGroups) {
+            inNewFolder((_, folder) ->
+                    System.out.print(new GroupsTable(root, folder, seconds).measure()));
         }
         if (onlyOrder) {
             inNewFolder((_, folder) ->

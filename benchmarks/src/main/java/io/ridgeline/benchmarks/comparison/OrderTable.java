@@ -33,7 +33,7 @@ final class OrderTable {
     private static final int APPENDS_PER_SECOND = 1_000;
 
     /// The events to replay, each in a transaction of its own, which is the worst case for a merge.
-    private static final int EVENTS = 400_000;
+    static final int EVENTS = 400_000;
 
     private static final int STREAMS = 1_000;
     private static final int APPENDS_AT_ONCE = 2_000;
@@ -86,7 +86,8 @@ final class OrderTable {
                 .sendAsync();
     }
 
-    private static void fill(RidgelineClient client) {
+    /// Appends [#EVENTS] events to streams whose names begin with `bench-`.
+    static void fill(RidgelineClient client) {
         for (int first = 0; first < EVENTS; first += APPENDS_AT_ONCE) {
             IntStream.range(first, first + APPENDS_AT_ONCE)
                     .mapToObj(number -> append(client, number))
