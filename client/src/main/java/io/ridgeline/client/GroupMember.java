@@ -208,10 +208,12 @@ public final class GroupMember implements AutoCloseable {
     }
 
     private void handle(GroupCall call, GroupBatches.Batch batch) {
-        // The appends of the handler must follow their causes.
-        feeds.session()
-                .noteOrdinal(
-                        batch.events().stream().mapToLong(RecordedEvent::ordinal).max().orElse(0));
+        // The handler's reads must show these events, and its appends must follow them.
+        for (RecordedEvent event : batch.events()) {
+            feeds.session()
+                    .noteRead(
+                            event.partition(), event.history(), event.sequence(), event.ordinal());
+        }
         GroupBatches.Result result = batches.handle(batch, () -> goesOn(call));
         ConsumeRequest.Builder answer = ConsumeRequest.newBuilder();
         ConsumeRequest.Ack.Builder ack =

@@ -91,6 +91,12 @@ public final class SessionPosition {
         }
     }
 
+    /// Notes an event that was read.
+    public void noteRead(int partition, int history, long sequence, long eventOrdinal) {
+        note(partition, history, sequence);
+        noteOrdinal(eventOrdinal);
+    }
+
     /// Notes a position that a server has confirmed.
     public void note(PartitionPosition position) {
         note(position.getPartition(), position.getHistory(), position.getSequence());
