@@ -155,7 +155,8 @@ public final class GroupMember implements AutoCloseable {
     }
 
     /// Lets running handlers finish, and hands the streams over to other members at once. Blocks
-    /// until then, unless a handler calls it.
+    /// until then, unless a handler calls it. An event whose handler fails meanwhile goes back to
+    /// the group, and no attempt is counted.
     @Override
     public void close() {
         isClosing = true;
@@ -222,7 +223,8 @@ public final class GroupMember implements AutoCloseable {
                         .setGeneration(batch.generation())
                         .setHandled(result.handled())
                         .setBatchEvents(batches.nextSize());
-        Throwable failure = result.failure();
+        // The shutdown may be the cause, which must not count against the event.
+        Throwable failure = isClosing ? null : result.failure();
         if (failure != null) {
             ack.setError(describe(failure));
         }
