@@ -1,6 +1,7 @@
 package io.ridgeline.admin;
 
 import io.ridgeline.client.ClusterHealth;
+import io.ridgeline.client.Groups;
 import io.ridgeline.client.Operations;
 import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.RidgelineClient;
@@ -30,6 +31,10 @@ public final class OperationContext {
 
     Operations operations() {
         return client.operations();
+    }
+
+    Groups groups() {
+        return client.groups();
     }
 
     boolean dryRun() {

@@ -24,11 +24,13 @@ import io.ridgeline.cli.events.StreamsCommand;
 import io.ridgeline.cli.events.SubscribeCommand;
 import io.ridgeline.cli.events.TransactionCommand;
 import io.ridgeline.cli.events.TrimCommand;
+import io.ridgeline.cli.group.GroupCommand;
 import io.ridgeline.cli.load.ImportCommand;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Terminal;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,6 +56,7 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
                     GetCommand.class,
                     StreamsCommand.class,
                     SubscribeCommand.class,
+                    GroupCommand.class,
                     TrimCommand.class,
                     SchemaCommand.class,
                     StatusCommand.class,
@@ -119,7 +122,7 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
         try {
             decoded = Utf8Arguments.of(arguments);
         } catch (IllegalArgumentException e) {
-            boolean json = List.of(arguments).contains("--json");
+            boolean json = wantsJson(arguments);
             System.exit(new ErrorReporter(terminal, json).usage(String.valueOf(e.getMessage())));
             return;
         }
@@ -150,11 +153,18 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
         return COMMANDS;
     }
 
+    /// The words after `--` are not options; they may belong to another program.
+    private static boolean wantsJson(String... arguments) {
+        return Stream.of(arguments)
+                .takeWhile(each -> !each.equals("--"))
+                .anyMatch("--json"::equals);
+    }
+
     /// Runs a command.
     ///
     /// @return the exit code
     public static int run(Terminal terminal, String... arguments) {
-        boolean json = List.of(arguments).contains("--json");
+        boolean json = wantsJson(arguments);
         ErrorReporter errors = new ErrorReporter(terminal, json);
         terminal.reportAsJson(json);
         CommandLine line =

@@ -22,7 +22,8 @@ public final class ClientJson {
                 .put("events", result.eventIds())
                 .put("duplicate", result.isDuplicate())
                 .put("ordinal", Long.toString(result.lastOrdinal()))
-                .put("commitTime", result.commitTime().orElse(null));
+                .put("commitTime", result.commitTime().orElse(null))
+                .put("position", result.position());
     }
 
     private static JsonFields of(StreamVersions stream) {

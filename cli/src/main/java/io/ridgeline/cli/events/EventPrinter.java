@@ -5,20 +5,20 @@ import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.client.RecordedEvent;
 
 /// Prints events as JSON or for people.
-final class EventPrinter {
+public final class EventPrinter {
     private final Terminal terminal;
     private final boolean json;
     private final JsonLines lines;
     private final EventFormatter text;
 
-    EventPrinter(Terminal terminal, boolean json) {
+    public EventPrinter(Terminal terminal, boolean json) {
         this.terminal = terminal;
         this.json = json;
         this.lines = new JsonLines(terminal.out());
         this.text = new EventFormatter(terminal.outStyle());
     }
 
-    void print(RecordedEvent event) {
+    public void print(RecordedEvent event) {
         if (json) {
             lines.event(event);
         } else {
@@ -26,7 +26,7 @@ final class EventPrinter {
         }
     }
 
-    void flush() {
+    public void flush() {
         lines.flush();
         terminal.flush();
     }

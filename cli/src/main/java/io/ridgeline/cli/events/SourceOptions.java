@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// The options that select events.
-final class SourceOptions {
+public final class SourceOptions {
     @Spec(Spec.Target.MIXEE)
     CommandSpec spec = CommandSpec.create();
 
@@ -48,7 +48,23 @@ final class SourceOptions {
             description = "Only events with this tag; can be repeated to require several.")
     List<Tag> tags = List.of();
 
-    Source source() {
+    /// {@return whether an option names a source}
+    public boolean hasSource() {
+        return all || stream != null || partitionKey != null || partition != null;
+    }
+
+    /// {@return the types of the filter}
+    public List<String> types() {
+        return types;
+    }
+
+    /// {@return the tags of the filter}
+    public List<Tag> tags() {
+        return tags;
+    }
+
+    /// {@return the source, of which there must be exactly one}
+    public Source source() {
         int given =
                 (stream == null && partitionKey == null ? 0 : 1)
                         + (partition == null ? 0 : 1)

@@ -1,0 +1,50 @@
+package io.ridgeline.admin;
+
+import io.ridgeline.client.GroupStatus;
+import io.ridgeline.client.Source;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/// Describes consumer groups for people.
+public final class GroupText {
+    private GroupText() {}
+
+    /// {@return the source and the filter of a group}
+    public static String selection(GroupStatus group) {
+        List<String> parts = new ArrayList<>();
+        if (group.source() instanceof Source.OneStream one) {
+            parts.add("stream " + withKey(one.stream(), one.partitionKey()));
+        } else if (group.source() instanceof Source.OneKey one) {
+            parts.add("key " + one.partitionKey());
+        }
+        if (!group.streamPrefixes().isEmpty()) {
+            parts.add("prefix " + String.join(" or ", group.streamPrefixes()));
+        }
+        if (!group.types().isEmpty()) {
+            parts.add("type " + String.join(" or ", group.types()));
+        }
+        group.tags().forEach(tag -> parts.add("tag " + tag.key() + "=" + tag.value()));
+        if (group.hasQuery()) {
+            parts.add("a query");
+        }
+        return parts.isEmpty() ? "all events" : String.join(", ", parts);
+    }
+
+    /// {@return the name of a stream, with its partition key if that differs}
+    public static String withKey(String stream, String partitionKey) {
+        return partitionKey.isEmpty() || partitionKey.equals(stream)
+                ? stream
+                : "%s (key %s)".formatted(stream, partitionKey);
+    }
+
+    /// {@return the state of a group, such as `no members`}
+    public static String state(GroupStatus group) {
+        return group.state().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+
+    /// {@return a number with its noun, such as `2 members`}
+    public static String counted(long number, String noun) {
+        return "%,d %s%s".formatted(number, noun, number == 1 ? "" : "s");
+    }
+}
