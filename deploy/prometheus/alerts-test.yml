@@ -218,3 +218,48 @@ tests:
         exp_alerts:
           - exp_labels: {subscriber: billing, severity: warning}
             exp_annotations: {summary: "A subscriber stays far behind", runbook: "docs/operating/runbooks.md#ridgelinesubscriberlagging"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_group_state{group="billing"}', values: 3x4 4x9}]
+    alert_rule_test:
+      - {alertname: RidgelineGroupStopped, eval_time: 4m, exp_alerts: []}
+      - alertname: RidgelineGroupStopped
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {group: billing, severity: warning}
+            exp_annotations: {summary: "A consumer group has stopped at a limit of parked streams", runbook: "docs/operating/runbooks.md#ridgelinegroupstopped"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="GROUP_MEMBER_BUSY"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineGroupMemberBusy, eval_time: 9m, exp_alerts: []}
+      - alertname: RidgelineGroupMemberBusy
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {code: GROUP_MEMBER_BUSY, severity: warning}
+            exp_annotations: {summary: "A member of a consumer group is stuck in one batch", runbook: "docs/operating/runbooks.md#ridgelinegroupmemberbusy"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_group_stalled_seconds{group="billing"}', values: 0x4 61+60x9}]
+    alert_rule_test:
+      - {alertname: RidgelineGroupStalled, eval_time: 4m, exp_alerts: []}
+      - alertname: RidgelineGroupStalled
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {group: billing, severity: warning}
+            exp_annotations: {summary: "A consumer group makes no progress although events wait", runbook: "docs/operating/runbooks.md#ridgelinegroupstalled"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_group_parked_streams{group="billing"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineGroupStreamsParked, eval_time: 4m, exp_alerts: []}
+      - alertname: RidgelineGroupStreamsParked
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {group: billing, severity: warning}
+            exp_annotations: {summary: "Streams of a consumer group wait for an operator", runbook: "docs/operating/runbooks.md#ridgelinegroupstreamsparked"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_group_lag_seconds{group="billing"}', values: 0+60x9 stale 660+60x9}]
+    alert_rule_test:
+      - {alertname: RidgelineGroupLagging, eval_time: 15m, exp_alerts: []}
+      - alertname: RidgelineGroupLagging
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {group: billing, severity: warning}
+            exp_annotations: {summary: "A consumer group stays far behind", runbook: "docs/operating/runbooks.md#ridgelinegrouplagging"}

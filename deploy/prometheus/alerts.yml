@@ -104,6 +104,38 @@ groups:
         annotations:
           summary: A named subscriber has disconnected
           runbook: docs/operating/runbooks.md#ridgelinesubscribergone
+      - alert: RidgelineGroupStopped
+        expr: ridgeline_group_state >= 4
+        labels: {severity: warning}
+        annotations:
+          summary: A consumer group has stopped at a limit of parked streams
+          runbook: docs/operating/runbooks.md#ridgelinegroupstopped
+      - alert: RidgelineGroupMemberBusy
+        expr: ridgeline_health_findings{code="GROUP_MEMBER_BUSY"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A member of a consumer group is stuck in one batch
+          runbook: docs/operating/runbooks.md#ridgelinegroupmemberbusy
+      - alert: RidgelineGroupStalled
+        expr: ridgeline_group_stalled_seconds > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A consumer group makes no progress although events wait
+          runbook: docs/operating/runbooks.md#ridgelinegroupstalled
+      - alert: RidgelineGroupStreamsParked
+        expr: ridgeline_group_parked_streams > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Streams of a consumer group wait for an operator
+          runbook: docs/operating/runbooks.md#ridgelinegroupstreamsparked
+      - alert: RidgelineGroupLagging
+        expr: max by (job, group) (max_over_time(ridgeline_group_lag_seconds[5m])) > 300
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A consumer group stays far behind
+          runbook: docs/operating/runbooks.md#ridgelinegrouplagging
       - alert: RidgelineSlowReaders
         expr: ridgeline_health_findings{code="SLOW_READERS"} > 0
         for: 5m

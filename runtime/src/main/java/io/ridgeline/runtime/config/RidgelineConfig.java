@@ -184,8 +184,8 @@ public interface RidgelineConfig {
         @WithDefault("true")
         boolean latencies();
 
-        /// A subscriber is stalled if events have been waiting for this time, and it has taken
-        /// none.
+        /// A subscriber or a consumer group is stalled if events have been waiting for this time,
+        /// and it has taken none. A member of a group is reported if one batch takes longer.
         @WithDefault("60s")
         Duration stalledAfter();
 

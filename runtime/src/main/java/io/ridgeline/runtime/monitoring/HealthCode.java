@@ -36,6 +36,18 @@ enum HealthCode {
     SUBSCRIBER_STALLED(
             false,
             "Find its host with 'ridgeline subscribers --stalled', and check or restart that application."),
+    GROUP_STOPPED(
+            false,
+            "Find the errors with 'ridgeline group parked NAME', and retry or skip the streams. If the group is paused, then run 'ridgeline group resume NAME'."),
+    GROUP_MEMBER_BUSY(
+            false,
+            "Find the member with 'ridgeline group show NAME'. If its handler hangs, restart it; other members then take over."),
+    GROUP_STALLED(
+            false,
+            "Run 'ridgeline group show NAME', and start or check the members. Delete a group that is not needed."),
+    GROUP_STREAMS_PARKED(
+            false,
+            "Find the errors with 'ridgeline group parked NAME', fix the handler, and run 'ridgeline group retry NAME --all'."),
     SLOW_READERS(
             false,
             "Find them with 'ridgeline subscribers'. The node disconnects them if others need the memory."),

@@ -4,6 +4,7 @@ import io.ridgeline.runtime.append.AppendService;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.context.RunningNode;
+import io.ridgeline.runtime.group.GroupService;
 import io.ridgeline.runtime.memory.MemoryBudget;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.schema.SchemaValidator;
@@ -25,7 +26,8 @@ public record MonitoredNode(
         RemoteNodes remoteNodes,
         AppendService appends,
         Subscriptions subscriptions,
-        SchemaValidator validator) {
+        SchemaValidator validator,
+        GroupService groups) {
 
     @Nullable RunningNode running() {
         return runningNode.get();

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.monitoring;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ridgeline.api.v1.BufferUsage;
 import io.ridgeline.api.v1.DiskDetails;
+import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.api.v1.PeerDetails;
 import io.ridgeline.engine.state.PartitionStatus;
@@ -55,6 +56,8 @@ public final class NodeMonitor {
     private final NodeMetrics metrics;
     private final SecurityChecks security;
     private final SampleMeters meters;
+    private final GroupChecks groupChecks;
+    private final GroupMeters groupMeters;
     private final ClockOffsets clocks;
     private final Map<ShardLoop, StatusRequest> requests = new HashMap<>();
     private final SortedMap<PartitionId, PartitionMonitor> partitions = new TreeMap<>();
@@ -79,6 +82,8 @@ public final class NodeMonitor {
         this.metrics = metrics;
         config = node.configuration().values().monitoring();
         meters = new SampleMeters(registry);
+        groupChecks = new GroupChecks(config.stalledAfter());
+        groupMeters = new GroupMeters(registry, groupChecks);
         PeerMessages messages = node.context().peerMessages();
         clocks = new ClockOffsets(messages::send, System::currentTimeMillis);
         messages.register(PeerMessageType.CLOCK, clocks::onMessage);
@@ -154,8 +159,11 @@ public final class NodeMonitor {
         findings.checkOrder(node.context().time());
         security.check(findings, now);
         findings.checkReaders(node.memory().share(MemoryUse.RESPONSES), subscribers);
+        List<GroupStatus> groups = node.groups().ledGroups();
+        groupChecks.check(groups, findings);
         NodeDetails sample = next.addAllFindings(findings.toList()).build();
         meters.update(sample, subscribers);
+        groupMeters.update(groups);
         sampledAt = System.nanoTime();
         details = sample;
     }

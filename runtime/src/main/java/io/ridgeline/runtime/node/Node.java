@@ -126,7 +126,8 @@ public final class Node {
                 features.remoteNodes(),
                 features.appends(),
                 features.subscriptions().open(),
-                features.schemas().validator());
+                features.schemas().validator(),
+                features.groups());
     }
 
     /// {@return the tokens with which members vouch for client certificates; empty during the

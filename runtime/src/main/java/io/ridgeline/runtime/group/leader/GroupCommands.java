@@ -165,7 +165,7 @@ final class GroupCommands {
     private GroupChange setPaused(Group group, boolean isPaused) {
         boolean changes = group.pauseReason().isEmpty() == isPaused;
         if (changes && isPaused) {
-            group.pause("by an operator");
+            group.pause(LeaderLoop.PAUSED_BY_OPERATOR);
         } else if (changes) {
             group.resume();
         }

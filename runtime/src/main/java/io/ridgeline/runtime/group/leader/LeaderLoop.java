@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// Leads the groups while this node coordinates their stream. One thread runs the turns, and blocks
 /// for their writes. Thread-safe.
 public final class LeaderLoop {
+    /// The reason for a pause that the leader has not begun itself.
+    public static final String PAUSED_BY_OPERATOR = "by an operator";
+
     private static final Logger LOG = Logger.getLogger(LeaderLoop.class);
     private static final Duration TICK = Duration.ofMillis(250);
     private static final int TICKS_PER_STATUS = 4;

@@ -1,0 +1,116 @@
+package io.ridgeline.runtime.monitoring;
+
+import io.ridgeline.api.v1.GroupState;
+import io.ridgeline.api.v1.GroupStatus;
+import io.ridgeline.runtime.group.leader.LeaderLoop;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/// The rules for findings about consumer groups (G4, G8). Only their leader reports them.
+///
+/// Every user may see findings, so they name no streams and no errors of handlers.
+///
+/// @param patience the time without progress after which a group or a member is reported
+record GroupChecks(Duration patience) {
+    /// The groups that are named for each code. One further finding counts the others.
+    private static final int NAMED_MAX = 10;
+
+    void check(List<GroupStatus> groups, HealthFindings findings) {
+        report(
+                findings,
+                HealthCode.GROUP_STOPPED,
+                groups.stream().filter(GroupChecks::hasStopped),
+                GroupStatus::getParkedStreams,
+                GroupChecks::describeStop);
+        report(
+                findings,
+                HealthCode.GROUP_MEMBER_BUSY,
+                groups.stream().filter(group -> group.getBusyMillis() > patience.toMillis()),
+                GroupStatus::getBusyMillis,
+                group ->
+                        "has a member that has been busy with one batch for %d s, and keeps its streams"
+                                .formatted(group.getBusyMillis() / 1_000));
+        report(
+                findings,
+                HealthCode.GROUP_STALLED,
+                groups.stream().filter(this::isStalled),
+                GroupStatus::getStalledMillis,
+                GroupChecks::describeStall);
+        report(
+                findings,
+                HealthCode.GROUP_STREAMS_PARKED,
+                groups.stream().filter(group -> group.getParkedStreams() > 0 && !hasStopped(group)),
+                GroupStatus::getParkedStreams,
+                group -> "has " + parked(group));
+    }
+
+    /// {@return whether a group should make progress, but does not} A pause or a stop explains it.
+    boolean isStalled(GroupStatus group) {
+        return group.getStalledMillis() > patience.toMillis()
+                && group.getState() != GroupState.GROUP_STATE_PAUSED
+                && group.getState() != GroupState.GROUP_STATE_STOPPED;
+    }
+
+    /// {@return whether the leader has paused a group, and not an operator}
+    static boolean isPausedAutomatically(GroupStatus group) {
+        return group.getState() == GroupState.GROUP_STATE_PAUSED
+                && !group.getPauseReason().equals(LeaderLoop.PAUSED_BY_OPERATOR);
+    }
+
+    private static boolean hasStopped(GroupStatus group) {
+        return group.getState() == GroupState.GROUP_STATE_STOPPED || isPausedAutomatically(group);
+    }
+
+    private static String describeStop(GroupStatus group) {
+        return isPausedAutomatically(group)
+                ? "was paused: " + group.getPauseReason()
+                : "has stopped at its limit of " + parked(group);
+    }
+
+    private static String parked(GroupStatus group) {
+        return group.getParkedStreams()
+                + (group.getParkedStreams() == 1 ? " parked stream" : " parked streams");
+    }
+
+    private static String describeStall(GroupStatus group) {
+        StringBuilder text =
+                new StringBuilder(
+                        "has made no progress for " + group.getStalledMillis() / 1_000 + " s");
+        if (group.getLagEvents() > 0) {
+            text.append(", with ").append(group.getLagEvents()).append(" waiting");
+        }
+        if (group.getMemberCount() == 0) {
+            text.append(", and has no members");
+        }
+        if (!group.getProblem().isEmpty()) {
+            text.append(": ").append(group.getProblem());
+        }
+        return text.toString();
+    }
+
+    /// Names the worst groups.
+    private static void report(
+            HealthFindings findings,
+            HealthCode code,
+            Stream<GroupStatus> affected,
+            ToLongFunction<GroupStatus> severity,
+            Function<GroupStatus, String> description) {
+        List<GroupStatus> worstFirst =
+                affected.sorted(Comparator.comparingLong(severity).reversed()).toList();
+        worstFirst.stream()
+                .limit(NAMED_MAX)
+                .forEach(group ->
+                        findings.add(
+                                code, "group " + group.getName() + " " + description.apply(group)));
+        if (worstFirst.size() > NAMED_MAX) {
+            findings.add(
+                    code,
+                    "this affects %d groups in all; see 'ridgeline group list'"
+                            .formatted(worstFirst.size()));
+        }
+    }
+}
