@@ -70,6 +70,10 @@ final class ConsoleApi {
                 case "nodes" -> call.start(queries, ClusterQueries::nodes);
                 case "status" -> call.start(queries, ClusterQueries::status);
                 case "subscribers" -> call.start(queries, ClusterQueries::subscribers);
+                case "groups" ->
+                        call.start(queries, client -> GroupQueries.groups(client, parameters));
+                case "group" ->
+                        call.start(queries, client -> GroupQueries.group(client, parameters));
                 case "audit" ->
                         call.start(queries, client -> ClusterQueries.audit(client, parameters));
                 case "streams" ->

@@ -1,9 +1,11 @@
 package io.ridgeline.console;
 
+import io.ridgeline.admin.GroupPause;
 import io.ridgeline.admin.LayoutUpdate;
 import io.ridgeline.admin.OperationContext;
 import io.ridgeline.admin.OperationException;
 import io.ridgeline.admin.OperationResult;
+import io.ridgeline.admin.ParkedChange;
 import io.ridgeline.admin.PartitionNumbers;
 import io.ridgeline.admin.QuorumChange;
 import io.ridgeline.admin.Recovery;
@@ -14,7 +16,9 @@ import io.ridgeline.admin.Transfer;
 import io.ridgeline.admin.Upgrade;
 import io.ridgeline.admin.Verification;
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.LayoutChange;
+import io.ridgeline.client.ParkedSelection;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.ReplicaAction;
 import io.ridgeline.client.RidgelineClient;
@@ -70,6 +74,10 @@ final class OperationRequest {
             case "upgrade" -> finishUpgrade();
             case "skip" -> skip(parameters.partition(), parameters.number("sequence"));
             case "recover" -> recover();
+            case "group-pause" -> report(GroupPause.run(context, group(), true));
+            case "group-resume" -> report(GroupPause.run(context, group(), false));
+            case "group-retry" -> report(ParkedChange.retry(context, group(), parkedStreams()));
+            case "group-skip" -> skipParked();
             // A page cannot tell whether a download is safely on disk, so it deletes no last
             // copies.
             case "rejoin" ->
@@ -165,6 +173,31 @@ final class OperationRequest {
                         dryRun ? "" : parameters.required("reason"));
         token = recovery.plan().token();
         report(recovery);
+    }
+
+    private void skipParked() {
+        ParkedChange.Plan plan = ParkedChange.planSkip(context, group(), parkedStreams());
+        token = plan.token();
+        if (!dryRun && !token.equals(parameters.text("token"))) {
+            throw new ConsoleError(
+                    ErrorCode.COMMAND_REFUSED,
+                    "the parked streams have changed; repeat the dry run");
+        }
+        report(plan.run(context));
+    }
+
+    private ParkedSelection parkedStreams() {
+        // Spaces at the ends belong to the names.
+        return parameters.flag("all")
+                ? ParkedSelection.ALL
+                : ParkedSelection.event(
+                        parameters.text("stream"),
+                        parameters.text("key"),
+                        parameters.number("version"));
+    }
+
+    private String group() {
+        return parameters.required("group");
     }
 
     private String node() {

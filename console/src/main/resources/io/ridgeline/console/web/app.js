@@ -9,6 +9,7 @@ import { counted, sentence } from './format.js';
 import { badge, errorNotice, link, onSubmit } from './widgets.js';
 import { audit } from './views/audit.js';
 import { events } from './views/events.js';
+import { groups } from './views/groups.js';
 import { operations } from './views/operations.js';
 import { members, overview } from './views/overview.js';
 import { partitions } from './views/partitions.js';
@@ -27,8 +28,8 @@ let isUpdateDue = false;
 function allowedViews() {
   const forReaders = session.mayRead ? { events } : {};
   return session.mayOperate
-    ? { overview, partitions, subscribers, streams, ...forReaders, operations, audit }
-    : { ...forReaders, overview: members };
+    ? { overview, partitions, subscribers, groups, streams, ...forReaders, operations, audit }
+    : { ...forReaders, ...(session.mayRead && { groups }), overview: members };
 }
 
 function update() {

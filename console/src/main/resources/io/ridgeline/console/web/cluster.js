@@ -49,7 +49,9 @@ function findingsOf({ items, failures }) {
     const message = 'its report is more than a minute older than those of other nodes';
     all.push({ code: 'REPORT_OUTDATED', critical: false, node, partitions: [], message, nextStep: 'Check its log, its disk and its clock.' });
   }
-  return [...Map.groupBy(all, (each) => `${each.code} ${each.node}`).values()]
+  // One node reports all consumer groups, each in a finding of its own.
+  const subject = ({ code, node, message }) => `${code} ${code.startsWith('GROUP_') ? message : node}`;
+  return [...Map.groupBy(all, subject).values()]
     .map((same) => ({ ...same[0], partitions: [...new Set(same.flatMap((each) => each.partitions))].sort((a, b) => a - b) }))
     .sort((a, b) => b.critical - a.critical || isSlowDisk(b) - isSlowDisk(a));
 }

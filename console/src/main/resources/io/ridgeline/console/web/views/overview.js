@@ -73,6 +73,10 @@ function shortcut(found, nodes) {
     return partitions ? button('Move coordinators…', link('operations', { operation: 'transfer', partitions })) : nothing;
   }
   if (found.code === 'SUBSCRIBER_STALLED' || found.code === 'SLOW_READERS') return button('Show subscribers', link('subscribers'));
+  if (found.code.startsWith('GROUP_')) {
+    const group = found.message.match(/^group (\S+)/)?.[1] ?? '';
+    return button(group ? 'Show group' : 'Show groups', link('groups', { group }));
+  }
   const only = found.partitions.join();
   return only ? button(`Show ${counted(found.partitions.length, 'partition')}`, link('partitions', { only })) : nothing;
 }

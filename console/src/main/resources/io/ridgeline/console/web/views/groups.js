@@ -1,0 +1,251 @@
+// The consumer groups, and one of them with its members and parked streams.
+import { html, nothing } from '../template.js';
+import { ask, poll } from '../api.js';
+import { count, counted, duration, sentence, time } from '../format.js';
+import { badge, errorNotice, facts, field, link, onSubmit, placeholder, submitTo, table } from '../widgets.js';
+
+/**
+ * @typedef {object} Group
+ * @property {string} group
+ * @property {string} mode
+ * @property {string} state
+ * @property {string | null} pauseReason
+ * @property {string | null} problem
+ * @property {string | null} checkpointTime
+ * @property {number | null} lagEvents
+ * @property {number} lagSeconds
+ * @property {number} stalledSeconds
+ * @property {number} eventsPerSecond
+ * @property {number | null} catchUpSeconds
+ * @property {number} parkedStreams
+ * @property {number} retryingStreams
+ * @property {number} maxParked
+ * @property {number} memberCount
+ * @property {string} leader
+ */
+/** @typedef {{member: string, node: string | null, share: number, generation: number, eventsInFlight: number, busySeconds: number, handledEvents: number}} Member */
+/** @typedef {{stream: string, partitionKey: string, version: number, attempts: number, parkedAt: string, lastError: string}} Parked */
+/** @typedef {Group & {selects: string, members: Member[], parked: Parked[], nextPage: string}} Details */
+/** @typedef {Record<string, string | number | boolean>} Operation */
+/** @typedef {{dryRun: boolean, steps: string[], token: string}} Result */
+/** @typedef {{request?: Operation, busy?: boolean, result?: Result, error?: Error}} Run */
+/** @typedef {{parameters: Record<string, string>, session: {mayRead: boolean, mayOperate: boolean}, update: () => void, signal: AbortSignal}} Context */
+/**
+ * @template T
+ * @typedef {[heading: string, cell: (row: T) => unknown, kind?: string]} Column
+ */
+
+const POLL_MILLIS = 1000;
+const LIST_POLL_MILLIS = 2000;
+const STALLED_SECONDS = 10;
+const BEHIND_SECONDS = 5;
+
+/** @param {Group} group */
+function state(group) {
+  if (group.state === 'STOPPED') return badge('stopped', 'critical');
+  if (group.state === 'PAUSED') return badge('paused', 'warning');
+  if (group.state === 'NO_MEMBERS') return badge('no members', group.lagEvents ? 'warning' : '');
+  if (group.stalledSeconds > STALLED_SECONDS) return badge(`stalled for ${duration(group.stalledSeconds)}`, 'critical');
+  if (group.lagEvents === null) return badge('running');
+  return group.lagSeconds > BEHIND_SECONDS ? badge('behind', 'warning') : badge('live', 'good');
+}
+
+/** @type {Column<Group>[]} */
+const FIGURES = [
+  ['Events behind', ({ lagEvents }) => (lagEvents === null ? 'unknown' : count(lagEvents)), 'number'],
+  ['Time behind', (each) => duration(each.lagSeconds), 'number'],
+  ['Events/s', ({ eventsPerSecond: rate }) => (rate > 0 && rate < 10 ? rate.toFixed(1) : count(rate)), 'number'],
+  ['Caught up in', (each) => duration(each.catchUpSeconds), 'number'],
+];
+
+/** @type {Column<Group>[]} */
+const GROUP_COLUMNS = [
+  ['Group', ({ group }) => html`<a href=${link('groups', { group })}>${group}</a>`],
+  ['State', state],
+  ['Mode', (each) => each.mode],
+  ['Members', (each) => count(each.memberCount), 'number'],
+  ...FIGURES,
+  ['Parked streams', ({ parkedStreams }) => (parkedStreams ? badge(count(parkedStreams), 'warning') : '–'), 'number'],
+];
+
+/** @type {Column<Member>[]} */
+const MEMBER_COLUMNS = [
+  ['Member', (each) => each.member],
+  ['Node', (each) => each.node ?? '–'],
+  ['Share', ({ share }) => (share ? `${count(100 * share)} %` : 'stands by'), 'number'],
+  ['Generation', (each) => each.generation || '–', 'number'],
+  ['In flight', (each) => count(each.eventsInFlight), 'number'],
+  ['Busy for', (each) => duration(each.busySeconds), 'number'],
+  ['Handled', (each) => count(each.handledEvents), 'number'],
+];
+
+/** @param {Context} context */
+export const groups = (context) => (context.parameters.group ? oneGroup(context) : allGroups(context));
+
+/** @param {Context} context */
+function allGroups(context) {
+  const { prefix = '' } = context.parameters;
+  /** @type {{answer?: {items: Group[], total: number}, error?: Error}} */
+  const list = poll('groups', { prefix }, LIST_POLL_MILLIS, context);
+  return () => {
+    const { items, total = 0 } = list.answer ?? {};
+    return html`
+      <form class="filters" role="search" @submit=${submitTo('groups')}>
+        ${field('Name begins with', 'prefix', prefix, 'all groups')}
+        <button class="primary">Filter</button>
+      </form>
+      ${errorNotice(list.error)}
+      <section class="card">${table('Groups', GROUP_COLUMNS, items, 'No consumer groups found.')}</section>
+      ${items && total > items.length ? html`
+        <small>The ${items.length} of ${count(total)} with the most parked streams or the largest lag. <code>ridgeline group list</code> lists all.</small>` : nothing}`;
+  };
+}
+
+/** @param {Context} context */
+function oneGroup(context) {
+  const { session, update, parameters: { group, page = '' } } = context;
+  /** @type {{answer?: Details, error?: Error & {code?: string}}} */
+  const found = poll('group', { group, page }, POLL_MILLIS, context);
+  /** @type {Run} */
+  let run = {};
+
+  /** @param {Operation} request */
+  async function send(request) {
+    run = { request, busy: true };
+    update();
+    run = await ask('operation', { ...request, group }).then((result) => ({ request, result }), (error) => ({ request, error }));
+    update();
+    document.getElementById('outcome')?.focus();
+  }
+
+  function cancel() {
+    run = {};
+    update();
+  }
+
+  /**
+   * @param {string} text
+   * @param {Operation} request
+   */
+  const button = (text, request) => html`
+    <button name=${request.operation} ?disabled=${run.busy} @click=${() => send(request)}>${text}</button>`;
+
+  /**
+   * A skip cannot be undone, so it begins with a dry run.
+   * @param {string} suffix
+   * @param {Operation} streams
+   */
+  const unparkButtons = (suffix, streams) => html`
+    <div class="actions">
+      ${button(`Retry${suffix}`, { ...streams, operation: 'group-retry', execute: true })}
+      ${button(`Skip${suffix}…`, { ...streams, operation: 'group-skip' })}
+    </div>`;
+
+  /** @param {Details} details */
+  function pauseButton(details) {
+    const action = details.state === 'PAUSED' ? 'resume' : 'pause';
+    return button(sentence(action), { operation: `group-${action}`, execute: true });
+  }
+
+  const parkedColumns = columnsOfParked(session.mayRead);
+  if (session.mayOperate) {
+    parkedColumns.push(['Actions', ({ stream, partitionKey, version }) => unparkButtons('', { stream, key: partitionKey, version })]);
+  }
+
+  return () => {
+    const details = found.error?.code === 'NOT_FOUND' ? undefined : found.answer;
+    if (!details) return found.error ? errorNotice(found.error) : placeholder('Loading…');
+    return html`
+      ${errorNotice(found.error)}
+      <section class="card group-facts">
+        <div class="heading">
+          <h2><a href=${link('groups')}>Groups</a> / ${group} ${state(details)}</h2>
+          ${session.mayOperate ? pauseButton(details) : nothing}
+        </div>
+        ${summary(details)}
+      </section>
+      ${obstacles(details).map((text) => html`<p class="notice warning">${text}</p>`)}
+      <div id="outcome" tabindex="-1" aria-live="polite">${outcome(run, send, cancel)}</div>
+      <section id="parked" class="card">
+        <div class="heading">
+          <h2>Parked streams <small>${count(details.parkedStreams)} of at most ${count(details.maxParked)}</small></h2>
+          ${session.mayOperate && details.parkedStreams ? unparkButtons(' all', { all: true }) : nothing}
+        </div>
+        ${table('Parked streams', parkedColumns, details.parked, page ? 'No further streams are parked.' : 'No stream is parked.')}
+        ${pageLinks(details, page)}
+      </section>
+      <section id="members" class="card">
+        <h2>Members</h2>
+        ${table('Members', MEMBER_COLUMNS, details.members, 'No member is connected.')}
+      </section>`;
+  };
+}
+
+/** @param {Details} details */
+const summary = (details) => facts([
+  ...FIGURES.map(([name, value]) => [name, value(details)]),
+  ['Checkpoint', details.checkpointTime ? time(details.checkpointTime) : '–'],
+  ['Mode', html`${details.mode} <small>led by ${details.leader}</small>`],
+  ['Selects', details.selects],
+]);
+
+/** @param {Details} details */
+function obstacles(details) {
+  return [
+    details.pauseReason && `Paused: ${details.pauseReason}.`,
+    details.state === 'STOPPED' && 'The group has reached its limit of parked streams. It goes on when one is retried or skipped.',
+    details.problem && `The leader cannot read events: ${details.problem}.`,
+    details.retryingStreams && `Catching up after a retry or a skip: ${counted(details.retryingStreams, 'stream')}.`,
+  ].filter(Boolean);
+}
+
+/**
+ * @param {boolean} mayRead
+ * @returns {Column<Parked>[]}
+ */
+function columnsOfParked(mayRead) {
+  /** @param {Parked} parked */
+  function name({ stream, partitionKey }) {
+    const key = partitionKey === stream ? '' : partitionKey;
+    return html`${mayRead ? html`<a href=${link('events', { stream, key })}>${stream}</a>` : stream} ${key && html`<small>key ${key}</small>`}`;
+  }
+  return [
+    ['Stream', name],
+    ['Version', (each) => each.version, 'number'],
+    ['Attempts', (each) => count(each.attempts), 'number'],
+    ['Parked at', (each) => time(each.parkedAt)],
+    ['Error', (each) => html`<code class="failure">${each.lastError}</code>`, 'wide'],
+  ];
+}
+
+/**
+ * @param {Details} details
+ * @param {string} page
+ */
+const pageLinks = ({ group, nextPage }, page) => !page && !nextPage ? nothing : html`
+  <p class="more">
+    ${page ? html`<a class="button" href=${link('groups', { group })}>First page</a>` : nothing}
+    ${nextPage ? html`<a class="button" href=${link('groups', { group, page: nextPage })}>Next page</a>` : nothing}
+  </p>`;
+
+/**
+ * Shows the result of an operation. After a dry run, it asks for a confirmation.
+ * @param {Run} run
+ * @param {(request: Operation) => void} send
+ * @param {() => void} cancel
+ */
+function outcome({ request, busy, error, result }, send, cancel) {
+  if (busy) return html`<p class="notice">Running…</p>`;
+  if (!result) return errorNotice(error);
+  const steps = html`<ul>${result.steps.map((text) => html`<li>${text}</li>`)}</ul>`;
+  if (!result.dryRun) return html`<div class="notice good"><h3>Done</h3>${steps}</div>`;
+  return html`
+    <form class="notice" @submit=${onSubmit(() => send({ ...request, execute: true, token: result.token }))}>
+      <div><h3>Dry run: nothing has changed yet</h3>${steps}</div>
+      <label class="flag"><input id="understood" type="checkbox" required>I understand that this cannot be undone.</label>
+      <div class="actions">
+        <button id="execute" class="danger">Skip</button>
+        <button type="button" @click=${cancel}>Cancel</button>
+      </div>
+    </form>`;
+}
