@@ -69,7 +69,7 @@ class CommandsTest {
         @Test
         void printsThePositionOfTheEvent() {
             String expected =
-                    "{\"partition\":%d,\"firstSequence\":0,\"lastSequence\":0,\"streams\":[{\"stream\":\"a\",\"firstVersion\":0,\"lastVersion\":0}],\"events\":[\"%s\"],\"duplicate\":%s,\"ordinal\":\"883320422400000000\",\"commitTime\":\"2026-11-01T00:00:00Z\"}\n";
+                    "{\"partition\":%d,\"firstSequence\":0,\"lastSequence\":0,\"streams\":[{\"stream\":\"a\",\"firstVersion\":0,\"lastVersion\":0}],\"events\":[\"%s\"],\"duplicate\":%s,\"ordinal\":\"883320422400000000\",\"commitTime\":\"2026-11-01T00:00:00Z\",\"position\":\"%1$d:0:0\"}\n";
             int partition = InMemoryEventStore.partitionOf("a");
             String[] append = {"append", "a", "--type", "T", "--id", ID, "--data", "{}"};
             assertThat(good(append)).isEqualTo(expected.formatted(partition, ID, false));

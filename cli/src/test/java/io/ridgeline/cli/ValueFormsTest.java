@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.cli.command.Prefix;
 import io.ridgeline.cli.command.ServerList;
+import io.ridgeline.cli.command.StartValue;
 import io.ridgeline.cli.command.TimeOptions;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.client.Position;
@@ -111,6 +112,13 @@ class ValueFormsTest {
                     entry("N|POSITION", POSITIONS),
                     entry("N|POSITION|start|end", POSITIONS),
                     entry("PARTITION:HISTORY:SEQUENCE", POSITIONS),
+                    entry(
+                            StartValue.LABEL,
+                            Stream.of(POSITIONS, TIMES, meaning("end", "end", " end "))
+                                    .flatMap(forms -> forms.entrySet().stream())
+                                    .collect(
+                                            Collectors.toMap(
+                                                    Map.Entry::getKey, Map.Entry::getValue))),
                     entry("PREFIX", PREFIXES),
                     entry("TYPES", PREFIXES),
                     entry(
@@ -132,6 +140,7 @@ class ValueFormsTest {
     private static final Set<String> PLAIN =
             Set.of(
                     "B",
+                    "COMMAND",
                     "D|@FILE|-",
                     "DIR",
                     "E",
@@ -166,6 +175,7 @@ class ValueFormsTest {
                     "ZONE",
                     "URL",
                     "append|bulk|read|streams|mixed|commands",
+                    "shared|exclusive",
                     "s|ms|us|ns");
 
     private static final String NATIVE =
@@ -279,6 +289,9 @@ class ValueFormsTest {
         line.add(form);
         root.parseArgs(line.toArray(String[]::new));
         Object value = argument.getValue();
+        if (value instanceof StartValue start) {
+            value = start.isTime() ? new TimeOptions.Value(start.text()) : start.text();
+        }
         return switch (value instanceof List<?> list && !list.isEmpty() ? list.getFirst() : value) {
             case TimeOptions.Value time ->
                     command.getCommandSpec().mixins().values().stream()
