@@ -189,6 +189,11 @@ public final class KeyHistory {
         return new StreamKey(name, name);
     }
 
+    /// {@return the chosen entry with a version}
+    public Entry event(int version) {
+        return events.get(version);
+    }
+
     /// {@return the last chosen version; −1 if there is none}
     public long lastVersion() {
         return events.size() - 1L;

@@ -1,14 +1,10 @@
 package io.ridgeline.simulation.client;
 
 import io.ridgeline.engine.lineage.Lineage;
-import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.order.LogMerge;
 import io.ridgeline.engine.order.MergeRange;
 import io.ridgeline.engine.order.MergeSource;
 import io.ridgeline.engine.order.MergeSources;
-import io.ridgeline.engine.query.HiddenEvents;
-import io.ridgeline.engine.state.ClosedTime;
-import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.simulation.checker.ChosenEvents;
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.cluster.SimCluster;
@@ -19,11 +15,7 @@ import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
-import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.StorageException;
-import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 final class OrderedReader {
     private static final long MILLI = 1_000_000;
     private static final long REPEAT_NANOS = 100 * MILLI;
-    private static final MergeSource.Extent NOTHING = new MergeSource.Extent(0, -1, null);
 
     private final SimCluster cluster;
     private final SeededRandom random;
@@ -191,74 +182,17 @@ final class OrderedReader {
         }
     }
 
-    private final class Source implements MergeSource {
+    private final class Source extends ReplicaSource {
         private final SimNode node;
         private final PartitionId partition;
-
-        /// The node whose log the last extent describes; null if none could be read.
-        private @Nullable SimNode replica;
 
         /// Whether the last event that was passed is new to the reader.
         private boolean isNew;
 
         Source(SimNode node, PartitionId partition) {
+            super(cluster, node, partition, random);
             this.node = node;
             this.partition = partition;
-        }
-
-        @Override
-        public long start() {
-            return 0;
-        }
-
-        @Override
-        public Extent extent() {
-            SimNode chosen =
-                    viewAt(node) == null ? random.pick(cluster.replicasOf(partition)) : node;
-            PartitionView view = viewAt(chosen);
-            replica = view == null ? null : chosen;
-            return view == null
-                    ? NOTHING
-                    : new Extent(view.watermark().index(), view.lastVisibleSequence(), view.end());
-        }
-
-        /// {@return the state of a replica; null if it cannot be read, or has not seen all of the
-        /// last recovery or restore}
-        private @Nullable PartitionView viewAt(SimNode at) {
-            PartitionView view = at.published(partition);
-            return view != null
-                            && view.readable()
-                            && !view.isRestoring()
-                            && view.history() == cluster.checker().historyOf(partition)
-                            && view.watermark().index()
-                                    >= cluster.checker().order().restoreIndex(partition)
-                    ? view
-                    : null;
-        }
-
-        @Override
-        public LogReader reader() {
-            return Objects.requireNonNull(
-                    Objects.requireNonNull(replica).storage().reader(partition));
-        }
-
-        @Override
-        public Page read(long sequence, Extent extent, int bytesMax) {
-            List<Entry> page =
-                    reader().transactions(
-                                    sequence, Direction.FORWARD, extent.lastIndex(), bytesMax);
-            cluster.checker().onRead(partition, page, sequence);
-            return new Page(page, HiddenEvents.NONE);
-        }
-
-        @Override
-        public @Nullable ClosedTime closed() {
-            ClosedTime closed = node.closed(partition);
-            return replica != null
-                            && closed != null
-                            && closed.history() == cluster.checker().historyOf(partition)
-                    ? closed
-                    : null;
         }
 
         @Override
@@ -275,16 +209,10 @@ final class OrderedReader {
                         "a reader %s got sequence %d of partition %s again"
                                 .formatted(OrderedReader.this, event.sequence(), partition));
             }
-            if (transaction.commitTime() != 0 && node.equals(replica)) {
+            if (transaction.commitTime() != 0 && isLocal()) {
                 cluster.causes().onServed(node, lastOrdinal);
             }
             return !random.chance(0.02);
         }
-
-        @Override
-        public void onGap() {}
-
-        @Override
-        public void onEnded(PartitionEnd end) {}
     }
 }

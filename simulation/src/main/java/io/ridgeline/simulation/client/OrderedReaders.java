@@ -44,12 +44,17 @@ public final class OrderedReaders {
             if (seconds == SECONDS_MAX) {
                 throw new Violation("ordered readers see every event", readers.toString());
             }
-            cluster.partitions().forEach(this::finishUpgrade);
+            finishUpgrades();
             liveness.runUntil(cluster.queue().now() + SECOND);
         }
     }
 
-    /// A log of an older version closes nothing (O12).
+    /// Asks all coordinators to finish their upgrades. A log of an older version closes nothing
+    /// (O12).
+    public void finishUpgrades() {
+        cluster.partitions().forEach(this::finishUpgrade);
+    }
+
     private void finishUpgrade(PartitionId partition) {
         SimNode coordinator = cluster.coordinatorOf(partition);
         if (coordinator != null) {

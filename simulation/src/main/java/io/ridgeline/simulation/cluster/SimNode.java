@@ -267,7 +267,8 @@ public final class SimNode {
         }
     }
 
-    boolean isPaused() {
+    /// {@return whether the process is paused}
+    public boolean isPaused() {
         return pausedSince >= 0;
     }
 

@@ -45,6 +45,9 @@ public record SimPlan(
         boolean fileStorage,
         NetworkProfile network,
         List<Fault> faults) {
+    /// The seed from which on some runs have consumer groups.
+    public static final long GROUP_SEEDS_FROM = 1_000_000;
+
     public SimPlan {
         replicas = List.copyOf(replicas);
         faults = List.copyOf(faults);
@@ -79,12 +82,18 @@ public record SimPlan(
     /// {@return whether partitions are split and merged, with clients that follow their keys} No
     /// older regression seed does.
     public boolean hasSplits() {
-        return Math.floorMod(seed, 60) == 34;
+        return Math.floorMod(seed, 60) == 34 || (hasGroups() && seed % 5 == 4);
+    }
+
+    /// {@return whether consumer groups run} The seeds of other tests and of mutants are not among
+    /// these, so that they keep their schedules.
+    public boolean hasGroups() {
+        return seed >= GROUP_SEEDS_FROM && seed % 11 == 2;
     }
 
     /// {@return whether readers ask for the cluster order, while the wall clocks are wrong}
     public boolean hasOrderedReaders() {
-        return Math.floorMod(seed, 7) == 0 || hasSplits();
+        return Math.floorMod(seed, 7) == 0 || hasSplits() || hasGroups();
     }
 
     /// {@return the same plan with other faults}

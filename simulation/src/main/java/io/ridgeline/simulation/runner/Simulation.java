@@ -15,6 +15,7 @@ import io.ridgeline.simulation.cluster.LivenessChecker;
 import io.ridgeline.simulation.cluster.SimCluster;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.disk.DiskRule;
+import io.ridgeline.simulation.group.GroupWorkload;
 import io.ridgeline.simulation.plan.SimPlan;
 import io.ridgeline.simulation.scenario.Scenario;
 import io.ridgeline.simulation.scenario.ScenarioDriver;
@@ -133,6 +134,7 @@ public final class Simulation {
         for (PartitionId partition : cluster.partitions()) {
             subscribers.add(new Subscriber(cluster, partition));
         }
+        GroupWorkload groups = plan.hasGroups() ? GroupWorkload.start(cluster) : null;
         faults.schedule();
         liveness.runUntil(plan.faultNanos());
         faults.heal();
@@ -150,6 +152,14 @@ public final class Simulation {
                 liveness.requireWrites(core);
                 cluster.network().heal();
             }
+        }
+        if (groups != null) {
+            liveness.requireChildren();
+            liveness.requireWrites(cluster.nodes().stream().map(SimNode::index).toList());
+            groups.requireEverythingHandled(() -> {
+                ordered.finishUpgrades();
+                liveness.runUntil(cluster.queue().now() + SECOND);
+            });
         }
         finish(cluster, liveness, requests, subscribers);
         keys.requireEverythingRead(liveness);

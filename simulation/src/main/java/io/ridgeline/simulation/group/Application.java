@@ -1,0 +1,46 @@
+package io.ridgeline.simulation.group;
+
+import io.ridgeline.engine.group.GroupSettings;
+import io.ridgeline.spi.event.StreamKey;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
+/// The definition of a group, and the handler and database that its members share.
+final class Application {
+    final String name;
+    final GroupSettings settings;
+    final boolean storesPosition;
+    final Predicate<StreamKey> filter;
+
+    /// Whether the handler fails for an event.
+    Predicate<Delivered> fails = _ -> false;
+
+    /// The time that the handler takes for a batch.
+    ToLongFunction<List<Delivered>> nanos = _ -> 1_000_000;
+
+    /// The number of events that the handler got, and that it has handled.
+    long attempts;
+
+    long handled;
+
+    // The database of members that store their position.
+    long generation;
+    long position = -1;
+
+    Application(
+            String name,
+            GroupSettings settings,
+            boolean storesPosition,
+            Predicate<StreamKey> filter) {
+        this.name = name;
+        this.settings = settings;
+        this.storesPosition = storesPosition;
+        this.filter = filter;
+    }
+
+    /// {@return whether its events are handled in the cluster order}
+    boolean isOrdered() {
+        return !settings.isShared() && settings.parkedMax() == 1;
+    }
+}

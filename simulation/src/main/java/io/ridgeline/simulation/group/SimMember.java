@@ -1,0 +1,212 @@
+package io.ridgeline.simulation.group;
+
+import io.ridgeline.engine.group.Report;
+import io.ridgeline.engine.group.dispatch.Batch;
+import io.ridgeline.engine.group.dispatch.Dispatcher;
+import io.ridgeline.engine.group.leader.Group;
+import io.ridgeline.simulation.time.EventQueue;
+import io.ridgeline.simulation.time.SeededRandom;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// An instance of an application. It joins again whenever it loses its call.
+final class SimMember {
+    private static final long TICK_NANOS = 500_000_000;
+
+    private final SimGroups groups;
+    private final EventQueue queue;
+    private final Application application;
+    private final String name;
+    private final SeededRandom random;
+    private final Dispatcher.Options options;
+    private @Nullable SimSession session;
+    private long previous;
+    private long frozenUntil;
+    private int node;
+    private int running;
+    private double share;
+    private boolean isClosing;
+    private boolean isDead;
+
+    /// @param node the node for its first call
+    SimMember(
+            SimGroups groups,
+            Application application,
+            int number,
+            int node,
+            Dispatcher.Options options) {
+        this.groups = groups;
+        this.application = application;
+        this.options = options;
+        this.node = node;
+        queue = groups.cluster().queue();
+        name = "m" + number;
+        random = groups.random().split("member", number);
+        queue.after(0, this::tick);
+    }
+
+    Application application() {
+        return application;
+    }
+
+    /// {@return whether it has not given up a call}
+    boolean uses(SimSession call) {
+        return call.equals(session);
+    }
+
+    /// {@return its share of the ranges, as it was last told}
+    double share() {
+        return share;
+    }
+
+    boolean isGone() {
+        return isDead || isClosing;
+    }
+
+    private void run(Runnable task) {
+        if (queue.now() < frozenUntil) {
+            queue.at(frozenUntil, () -> run(task));
+        } else if (!isDead && !groups.isStopped()) {
+            task.run();
+        }
+    }
+
+    private void tick() {
+        run(() -> {
+            queue.after(TICK_NANOS, this::tick);
+            SimSession call = session;
+            if (call == null) {
+                join();
+            } else if (!call.isRunning()
+                    || (groups.cluster().isPaused(call.node()) && random.chance(0.15))) {
+                giveUp();
+            } else {
+                call.heartbeat();
+            }
+        });
+    }
+
+    private void join() {
+        GroupCluster cluster = groups.cluster();
+        Group group = groups.checker().stored(application.name);
+        if (group != null && !isClosing && cluster.process(node) >= 0 && !cluster.isPaused(node)) {
+            Report.Session id =
+                    new Report.Session(
+                            application.name, group.id(), random.nextLong() | 1, previous, name);
+            session = groups.register(new SimSession(groups, this, id, node, options, random));
+        }
+        node = random.between(0, cluster.nodes() - 1);
+    }
+
+    /// Forgets its call without telling the node, and joins again.
+    void giveUp() {
+        if (session != null) {
+            previous = session.id().id();
+            session = null;
+            share = 0;
+        }
+    }
+
+    /// Stops the process for a while. Its handlers then go on as if nothing had happened.
+    void freeze(long nanos) {
+        frozenUntil = queue.now() + nanos;
+    }
+
+    /// @param isNoticed whether its connection is closed
+    void kill(boolean isNoticed) {
+        isDead = true;
+        if (isNoticed && session != null) {
+            session.close();
+        }
+    }
+
+    /// Lets running handlers finish, and leaves.
+    void close() {
+        isClosing = true;
+        if (running == 0) {
+            kill(true);
+        }
+    }
+
+    void onEnded(SimSession call) {
+        run(() -> {
+            if (uses(call)) {
+                giveUp();
+            }
+        });
+    }
+
+    void onAssigned(SimSession call, Dispatcher.Share assigned) {
+        run(() -> {
+            share = uses(call) ? assigned.fraction() : share;
+            if (assigned.needsPosition()) {
+                queue.after(
+                        random.logUniform(100_000, 300_000_000),
+                        () -> run(() -> takePosition(call, assigned.generation())));
+            }
+        });
+    }
+
+    private void takePosition(SimSession call, long generation) {
+        if (generation >= application.generation) {
+            application.generation = generation;
+            call.resume(generation, application.position);
+        } else {
+            call.close();
+            onEnded(call);
+        }
+    }
+
+    void onBatch(SimSession call, Batch batch, List<Delivered> events) {
+        run(() -> {
+            if (!isClosing) {
+                running++;
+                queue.after(
+                        application.nanos.applyAsLong(events),
+                        () -> run(() -> handle(call, batch, events)));
+            }
+        });
+    }
+
+    private void handle(SimSession call, Batch batch, List<Delivered> events) {
+        boolean isPartial = groups.hasFaults() && random.chance(0.1);
+        int end = isPartial ? random.between(0, events.size()) : events.size();
+        int handled = 0;
+        String error = null;
+        while (handled < end && error == null) {
+            error = handle(events.get(handled), batch.generation());
+            handled += error == null ? 1 : 0;
+        }
+        groups.coverage().count(uses(call) ? "group.answers" : "group.lateAnswers");
+        boolean isConfused = groups.hasFaults() && random.chance(0.01);
+        call.answer(
+                batch,
+                batch.generation() - (isConfused ? 1 : 0),
+                handled,
+                error,
+                isPartial ? random.between(1, 20) : 0);
+        running--;
+        if (isClosing) {
+            close();
+        }
+    }
+
+    /// {@return the error; null if the event was handled}
+    private @Nullable String handle(Delivered event, long generation) {
+        application.attempts++;
+        if (application.fails.test(event)) {
+            return "failed";
+        }
+        if (application.storesPosition) {
+            if (generation != application.generation) {
+                groups.coverage().count("group.fenced");
+                return "fenced";
+            }
+            groups.checker().onCommitted(event);
+            application.position = event.ordinal();
+        }
+        application.handled++;
+        groups.coverage().count("group.handled");
+        return null;
+    }
+}
