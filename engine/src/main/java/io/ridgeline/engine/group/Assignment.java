@@ -19,7 +19,8 @@ public record Assignment(
     /// @param generation the revision in which it was assigned (G3)
     /// @param isRevoked whether the member must release it
     /// @param after its checkpoint
-    /// @param handled later events that its last owner has handled
+    /// @param handled events to leave out: its last owner has handled them, or an operator has
+    ///   skipped them
     public record Range(
             int index, long generation, boolean isRevoked, long after, List<Long> handled) {}
 }

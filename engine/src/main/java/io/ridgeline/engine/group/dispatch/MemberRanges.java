@@ -151,13 +151,13 @@ final class MemberRanges {
         }
         range.awaitsPosition = false;
         if (after.isPresent()) {
-            replayUntil = Math.max(replayUntil, after.getAsLong() < range.floor ? range.floor : -1);
-
-            range.resume(
-                    after.getAsLong(),
+            // The checkpoint has passed parked events, but they are no replays.
+            long passed =
                     backlogs.states().stream()
-                            .filter(each -> each.state() == ParkedStream.State.SKIPPING)
-                            .mapToLong(ParkedStream::ordinal));
+                            .mapToLong(ParkedStream::after)
+                            .reduce(range.floor, Math::min);
+            replayUntil = Math.max(replayUntil, after.getAsLong() < passed ? passed : -1);
+            range.resume(after.getAsLong());
             if (settings.parkedMax() == 1) {
                 // Such a group never passes a failed event, so the position describes all streams.
                 backlogs.removeAll(range);

@@ -43,7 +43,7 @@ final class OwnedRange {
     long checkpoint;
 
     /// The events that are not to be delivered, sorted.
-    private long[] omitted;
+    private final long[] omitted;
 
     private long[] handled = new long[0];
     private int handledCount;
@@ -68,11 +68,8 @@ final class OwnedRange {
     }
 
     /// Begins at the member's own position.
-    ///
-    /// @param skipped the events that an operator has skipped
-    void resume(long after, LongStream skipped) {
+    void resume(long after) {
         floor = after;
-        omitted = LongStream.concat(Arrays.stream(omitted), skipped).sorted().toArray();
         isResumed = true;
     }
 

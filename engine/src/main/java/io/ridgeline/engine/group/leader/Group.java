@@ -30,6 +30,9 @@ public final class Group {
         void onProgress(Group group, boolean isWorthStoring);
     }
 
+    /// Older skips are forgotten. A member whose position is below them gets these events again.
+    private static final int SKIPPED_MAX = 256;
+
     private final Context context;
     private final String name;
     private final long id;
@@ -38,6 +41,10 @@ public final class Group {
 
     /// By session, the oldest first.
     final SequencedMap<Long, MemberState> members = new LinkedHashMap<>();
+
+    /// The last events that were skipped in an exclusive group. A member that stores its position
+    /// resumes before them until it has handled a later one (G7).
+    List<Long> skipped = List.of();
 
     GroupSettings settings;
     ByteBuffer origin = ByteBuffer.allocate(0);
@@ -147,7 +154,9 @@ public final class Group {
                                 range.generation,
                                 range.hold != HashRange.Hold.HELD,
                                 range.after,
-                                range.handled));
+                                Stream.concat(range.handled.stream(), skipped.stream())
+                                        .distinct()
+                                        .toList()));
             }
         }
         return owned;
@@ -218,12 +227,8 @@ public final class Group {
     public void reset(long after, ByteBuffer newOrigin) {
         origin = newOrigin;
         rewinds++;
-        // An event that was never handled must not count as replayed.
-        long passed =
-                parked.all().values().stream()
-                        .mapToLong(ParkedStream::after)
-                        .reduce(checkpoint(), Math::min);
-        replayUntil = Math.max(replayUntil, passed);
+        replayUntil = Math.max(replayUntil, passed());
+        skipped = List.of();
         List.copyOf(parked.all().keySet()).forEach(parked::remove);
         for (HashRange range : ranges) {
 
@@ -236,6 +241,14 @@ public final class Group {
         revise();
     }
 
+    /// {@return the ordinal up to which no event is left} An event that was never handled must not
+    /// count as replayed.
+    long passed() {
+        return parked.all().values().stream()
+                .mapToLong(ParkedStream::after)
+                .reduce(checkpoint(), Math::min);
+    }
+
     /// Lets parked streams go on.
     ///
     /// @param skips whether their failed events are left out
@@ -244,6 +257,12 @@ public final class Group {
         ParkedStream.State state =
                 skips ? ParkedStream.State.SKIPPING : ParkedStream.State.RETRYING;
         streams.forEach(stream -> parked.put(stream.continued(state, next)));
+        if (skips && !settings.isShared()) {
+            skipped =
+                    Stream.concat(skipped.stream(), streams.stream().map(ParkedStream::ordinal))
+                            .skip(Math.max(0, skipped.size() + streams.size() - SKIPPED_MAX))
+                            .toList();
+        }
         revise(next);
     }
 

@@ -26,7 +26,7 @@ final class GroupRecords {
 
     private GroupRecords() {}
 
-    /// Writes the settings, the members and their ranges.
+    /// Writes the settings, the members and their ranges, and the skipped events if there are any.
     static void writeGroup(Group group, ByteWriter out) {
         int start = begin(GROUP, group.name(), out);
         out.varint(group.id());
@@ -50,6 +50,9 @@ final class GroupRecords {
                     out.u64(range.owner);
                     out.varint(range.generation);
                 });
+        if (!group.skipped.isEmpty()) {
+            GroupCodec.list(group.skipped, out, (ordinal, _) -> out.varint(ordinal));
+        }
         out.endSized(start);
     }
 
@@ -156,6 +159,7 @@ final class GroupRecords {
                         range.hold = hold;
                     };
                 });
+        group.skipped = in.remaining() > 0 ? GroupCodec.list(in, ByteReader::size) : List.of();
         return group;
     }
 

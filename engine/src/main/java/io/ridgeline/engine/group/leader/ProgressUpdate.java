@@ -79,8 +79,9 @@ final class ProgressUpdate {
         if (progress.isResumed() && !range.isResumed) {
             range.isResumed = true;
             group.rewinds++;
+            long passed = group.passed();
             group.replayUntil =
-                    Math.max(group.replayUntil, progress.after() < range.after ? range.after : -1);
+                    Math.max(group.replayUntil, progress.after() < passed ? passed : -1);
             isChanged |= progress.after() != range.after;
             range.after = progress.after();
         }
