@@ -3,6 +3,7 @@ package io.ridgeline.simulation.group;
 import io.ridgeline.engine.group.Assignment;
 import io.ridgeline.engine.group.Directive;
 import io.ridgeline.engine.group.ParkedStream;
+import io.ridgeline.engine.group.dispatch.Batch;
 import io.ridgeline.engine.group.leader.Group;
 import io.ridgeline.engine.group.leader.GroupLeader;
 import io.ridgeline.engine.group.leader.GroupLog;
@@ -16,8 +17,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Checks G1 to G3 and G9 against the chosen events, the stored stream of the groups, and the
@@ -33,6 +36,10 @@ final class GroupChecker {
         final Map<StreamKey, BitSet> done;
 
         final Map<StreamKey, BitSet> skipped = new HashMap<>();
+
+        /// The ordinals that operators have skipped. A reset in the same turn stores a skip only as
+        /// a replay.
+        final Set<Long> skipCommands = new HashSet<>();
 
         /// The version after the last one that was delivered.
         final Map<StreamKey, Integer> next = new HashMap<>();
@@ -234,20 +241,27 @@ final class GroupChecker {
                     && group.hasHandled(open)) {
                 throw new Violation(
                         "awaited events are handled",
-                        "group %s has not handled %d of %s".formatted(group.name(), open, stream));
+                        "group %s with %s has not handled %d of %s; parked as %s"
+                                .formatted(group.name(), group.settings(), open, stream, parked));
             }
         }
     }
 
     /// A dispatcher sends a batch to a member that has not given up its call (G1, G3).
-    void onDelivered(SimSession session, long generation, List<Delivered> events) {
+    void onDelivered(SimSession session, Batch batch, List<Delivered> events) {
         check();
         Map<StreamKey, Integer> inBatch = new HashMap<>();
         for (Delivered event : events) {
             Run run = runs.get(event.run());
             StreamKey stream = event.stream();
             if (!inBatch.containsKey(stream)) {
-                requireOneOwner(session, generation, event);
+                requireOneOwner(session, batch.generation(), event);
+            }
+            if (versions(run.skipped, stream).get(event.version())) {
+                throw new Violation("skipped events stay skipped", session + " gets " + event);
+            }
+            if (event.ordinal() <= batch.replayUntil() && !wasPassed(run.application, event)) {
+                throw new Violation("only passed events are replays", session + " gets " + event);
             }
             int from = inBatch.getOrDefault(stream, 0);
             long after = run.application.storesPosition ? -1 : run.after;
@@ -274,6 +288,15 @@ final class GroupChecker {
                 requireClusterOrder(run, after, event, inBatch);
             }
         }
+    }
+
+    private boolean wasPassed(Application application, Delivered event) {
+        return runs.stream()
+                .filter(run -> run.application.equals(application))
+                .anyMatch(run ->
+                        event.ordinal() <= run.after
+                                || run.skipCommands.contains(event.ordinal())
+                                || versions(run.done, event.stream()).get(event.version()));
     }
 
     private void requireClusterOrder(
@@ -314,6 +337,11 @@ final class GroupChecker {
         }
     }
 
+    /// An operator skips the failed events of some streams.
+    void onSkipping(Group group, List<ParkedStream> streams) {
+        streams.forEach(stream -> run(group).skipCommands.add(stream.ordinal()));
+    }
+
     /// A dispatcher gets a valid acknowledgement.
     void onAcknowledged(Delivered event) {
         check();
@@ -352,6 +380,14 @@ final class GroupChecker {
                                     && run.application.filter.test(stream)
                                     && !group.checkpoints().cover(stream, ordinals.getLast()));
                 })
+                .toList();
+    }
+
+    /// {@return the streams with events that no member has acknowledged}
+    List<StreamKey> unhandled(Group group) {
+        Run run = run(group);
+        return cluster.streams().stream()
+                .filter(stream -> firstOpenOrdinal(run, stream, run.after, 0) != Long.MAX_VALUE)
                 .toList();
     }
 }

@@ -180,6 +180,9 @@ final class SimGroups implements SimNetwork.Receiver {
                                     .toList();
                     if (!streams.isEmpty()) {
                         group.unpark(streams, skips);
+                        if (skips) {
+                            checker.onSkipping(group, streams);
+                        }
                     }
                 });
     }

@@ -155,7 +155,10 @@ final class SimLeader implements GroupLeader.Host {
         GroupLeader.Write write = own.nextWrite(now());
         if (write == null) {
             own.flush(now());
-            changed.forEach(groups.checker()::onAwaitable);
+            // The last changes of a deleted group are neither stored nor shown.
+            changed.stream()
+                    .filter(group -> group.equals(own.groups().get(group.name())))
+                    .forEach(groups.checker()::onAwaitable);
             changed.clear();
             turn();
             return;

@@ -27,6 +27,7 @@ final class SimMember {
     private double share;
     private boolean isClosing;
     private boolean isDead;
+    private boolean isConfused;
 
     /// @param node the node for its first call
     SimMember(
@@ -112,6 +113,11 @@ final class SimMember {
         frozenUntil = queue.now() + nanos;
     }
 
+    /// Gives its next answer an earlier generation.
+    void confuse() {
+        isConfused = true;
+    }
+
     /// @param isNoticed whether its connection is closed
     void kill(boolean isNoticed) {
         isDead = true;
@@ -178,13 +184,14 @@ final class SimMember {
             handled += error == null ? 1 : 0;
         }
         groups.coverage().count(uses(call) ? "group.answers" : "group.lateAnswers");
-        boolean isConfused = groups.hasFaults() && random.chance(0.01);
+        isConfused |= groups.hasFaults() && random.chance(0.01);
         call.answer(
                 batch,
                 batch.generation() - (isConfused ? 1 : 0),
                 handled,
                 error,
                 isPartial ? random.between(1, 20) : 0);
+        isConfused = false;
         running--;
         if (isClosing) {
             close();

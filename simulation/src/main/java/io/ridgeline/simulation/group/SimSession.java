@@ -203,7 +203,7 @@ final class SimSession implements Dispatcher.Host {
     public void deliver(Batch batch) {
         List<Delivered> events = batch.payloads().stream().map(Delivered::decode).toList();
         if (member.uses(this)) {
-            groups.checker().onDelivered(this, batch.generation(), events);
+            groups.checker().onDelivered(this, batch, events);
             cluster.queue().after(latencyNanos, () -> member.onBatch(this, batch, events));
         }
         unanswered.put(batch.id(), events);

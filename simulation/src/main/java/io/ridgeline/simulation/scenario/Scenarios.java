@@ -19,6 +19,7 @@ public final class Scenarios {
         all.addAll(TransactionScenarios.all());
         all.addAll(SplitScenarios.all());
         all.addAll(OrderScenarios.all());
+        all.addAll(GroupScenarios.all());
         all.addAll(RegressionScenarios.all());
         return all;
     }

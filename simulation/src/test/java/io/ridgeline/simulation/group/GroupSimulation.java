@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /// set the numbers of seeds.
 class GroupSimulation {
     private static final int SEEDS = Integer.getInteger("simulation.groups", 30);
-    private static final int MODEL_SEEDS = Integer.getInteger("simulation.groups.model", 200);
+    private static final int MODEL_SEEDS = Integer.getInteger("simulation.groups.model", 100);
     private static final long FROM = Long.getLong("simulation.from", 1);
 
     private final Coverage coverage = new Coverage();

@@ -1,0 +1,90 @@
+package io.ridgeline.simulation.scenario;
+
+import io.ridgeline.simulation.group.GroupScripts;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Schedules for the rules G of consumer groups. They bring a cluster of their own, without
+/// replication.
+final class GroupScenarios {
+    private GroupScenarios() {}
+
+    static List<Scenario> all() {
+        return List.of(
+                scenario(
+                        "G1: a member loses the leader",
+                        GroupScripts::isolateMember,
+                        "GROUP_BATCH_NEEDS_LEASE"),
+                scenario(
+                        "G1: a new leader does not hear of a member",
+                        GroupScripts::deposeLeader,
+                        "GROUP_LEADER_AWAITS_LEASES"),
+                scenario(
+                        "G1, G2: a slow member dies",
+                        GroupScripts::killSlowMember,
+                        "GROUP_STREAM_IN_ONE_BATCH",
+                        "GROUP_CHECKPOINT_BEHIND_QUEUE"),
+                scenario(
+                        "G2: a reset during a batch",
+                        GroupScripts::resetDuringBatch,
+                        "GROUP_RESET_VOIDS_PROGRESS"),
+                scenario(
+                        "G3: an answer of another generation",
+                        GroupScripts::answerInOtherGeneration,
+                        "GROUP_ANSWER_NAMES_GENERATION"),
+                scenario(
+                        "G3: a group is created again",
+                        GroupScripts::createAgain,
+                        "GROUP_GENERATION_FOLLOWS_TIME"),
+                scenario(
+                        "G3, G4: a frozen member returns",
+                        GroupScripts::freezeMember,
+                        "GROUP_SILENCE_ENDS_MEMBER"),
+                scenario("G4: an event takes ten minutes", GroupScripts::handleSlowly),
+                scenario("G5: members come and go", GroupScripts::handOverGracefully),
+                scenario(
+                        "G5: a member leaves during a back-off",
+                        GroupScripts::handOverBehindFailedEvent,
+                        "GROUP_HANDOVER_LISTS_HANDLED"),
+                scenario(
+                        "G5: a member joins beside a stuck batch",
+                        GroupScripts::joinBesideStuckBatch,
+                        "GROUP_RELEASE_AFTER_DRAIN"),
+                scenario(
+                        "G6, G9: a long stream is parked and retried",
+                        GroupScripts::parkLongStream,
+                        "GROUP_PARKED_STREAM_WAITS",
+                        "GROUP_AWAIT_COVERS_RETRIES"),
+                scenario("G6: an exclusive group stops", GroupScripts::failInExclusiveGroup),
+                scenario(
+                        "G7: skips at a member with a position",
+                        GroupScripts::skipWithPosition,
+                        "GROUP_SKIPS_ARE_STORED"),
+                scenario(
+                        "G7: a retry at a member with a position", GroupScripts::retryWithPosition),
+                scenario(
+                        "G7: all streams fail",
+                        GroupScripts::reachParkedLimit,
+                        "GROUP_PARKED_ARE_LIMITED"),
+                scenario(
+                        "G8: a filter matches nothing",
+                        GroupScripts::matchNothing,
+                        "GROUP_PASSES_OTHER_EVENTS"),
+                scenario("G8: a parked stream is trimmed", GroupScripts::trimParkedStream),
+                scenario(
+                        "G10: a group becomes idle",
+                        GroupScripts::becomeIdle,
+                        "GROUP_IDLE_WRITES_NOTHING"));
+    }
+
+    private static Scenario scenario(String name, Consumer<GroupScripts> script, String... rules) {
+        return new Scenario(
+                name,
+                List.of(rules),
+                new Scenario.Setup(1),
+                driver -> {
+                    driver.startAll();
+                    script.accept(new GroupScripts());
+                });
+    }
+}
