@@ -21,12 +21,12 @@ import picocli.CommandLine.Option;
         })
 final class ResetCommand extends GroupSubcommand {
     @Option(
-            names = "--to",
+            names = {"--from", "--to"},
             paramLabel = StartValue.LABEL,
             converter = StartValue.Converter.class,
             description =
                     "Continue with the oldest event, with new ones, after a position, or at a commit time.")
-    @Nullable StartValue to;
+    @Nullable StartValue from;
 
     @Option(
             names = "--after-ordinal",
@@ -51,11 +51,11 @@ final class ResetCommand extends GroupSubcommand {
     }
 
     private GroupStart start() {
-        if (to != null && ordinal == null) {
-            return to.resolve("--to", times, terminal());
-        } else if (to == null && ordinal != null) {
+        if (from != null && ordinal == null) {
+            return from.resolve("--from", times, terminal());
+        } else if (from == null && ordinal != null) {
             return GroupStart.afterOrdinal(ordinal);
         }
-        throw usage("one of --to and --after-ordinal is needed");
+        throw usage("one of --from and --after-ordinal is needed");
     }
 }
