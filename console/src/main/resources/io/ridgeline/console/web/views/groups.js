@@ -113,7 +113,10 @@ function oneGroup(context) {
   async function send(request) {
     run = { request, busy: true };
     update();
-    run = await ask('operation', { ...request, group }).then((result) => ({ request, result }), (error) => ({ request, error }));
+    const ended = await ask('operation', { ...request, group }).then((result) => ({ request, result }), (error) => ({ request, error }));
+    // Shows the effect together with the result, and not at the next poll.
+    if ('result' in ended && request.execute) found.answer = await ask('group', { group, page }).catch(() => found.answer);
+    run = ended;
     update();
     document.getElementById('outcome')?.focus();
   }
@@ -192,7 +195,7 @@ const summary = (details) => facts([
 /** @param {Details} details */
 function obstacles(details) {
   return [
-    details.pauseReason && `Paused: ${details.pauseReason}.`,
+    details.pauseReason && `The group is paused (${details.pauseReason}).`,
     details.state === 'STOPPED' && 'The group has reached its limit of parked streams. It goes on when one is retried or skipped.',
     details.problem && `The leader cannot read events: ${details.problem}.`,
     details.retryingStreams && `Catching up after a retry or a skip: ${counted(details.retryingStreams, 'stream')}.`,
