@@ -24,14 +24,24 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendRequest;
+import io.ridgeline.api.v1.AwaitGroupRequest;
+import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.api.v1.DeleteGroupRequest;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetBoundsRequest;
+import io.ridgeline.api.v1.GetGroupRequest;
+import io.ridgeline.api.v1.ListAuditRecordsRequest;
+import io.ridgeline.api.v1.ParkedSelection;
 import io.ridgeline.api.v1.ReadStreamRequest;
+import io.ridgeline.api.v1.RetryParkedStreamsRequest;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.EventData;
+import io.ridgeline.client.GroupMember;
+import io.ridgeline.client.GroupStatus;
+import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
@@ -77,6 +87,9 @@ class AccessMatrixIT {
     private static final String OWN = "own-";
     private static final String FOREIGN = "foreign-1";
 
+    /// A group of the stream [#FOREIGN].
+    private static final String GROUP = "others";
+
     /// A user.
     ///
     /// @param token empty for a caller without a login
@@ -100,6 +113,7 @@ class AccessMatrixIT {
         READERS_OF_THE_STREAM,
         WRITERS,
         WRITERS_OF_THE_STREAM,
+        ANY_ROLE_FOR_THE_STREAM,
         OPERATORS,
         UNLIMITED_OPERATORS,
         BACKUPS,
@@ -114,6 +128,7 @@ class AccessMatrixIT {
                 case EVERYBODY -> true;
                 case ALL_USERS -> !caller.token().isEmpty();
                 case ANY_ROLE -> reads || caller.has("operator");
+                case ANY_ROLE_FOR_THE_STREAM -> ANY_ROLE.admits(caller) && !caller.isLimited();
                 case READERS -> reads;
                 case READERS_OF_THE_STREAM -> reads && !caller.isLimited();
                 case WRITERS -> writes;
@@ -163,7 +178,10 @@ class AccessMatrixIT {
             CALLERS.add(add(roles, true));
         }
         try (RidgelineClient client = client(admin)) {
-            client.append(FOREIGN).event("Happened", "{}").send();
+            client.append(FOREIGN)
+                    .event("Happened", "{}")
+                    .send(); // It matches no event, so that waiting for it ends without a member.
+            client.group(GROUP).source(Source.stream(FOREIGN)).type("Never").create();
             foreign = client.read(Source.stream(FOREIGN)).stream().toList().getFirst();
         }
     }
@@ -246,6 +264,18 @@ class AccessMatrixIT {
                 Audience.UNLIMITED_OPERATORS,
                 "SchemaRegistry",
                 "RegisterSchema SetCompatibility");
+        put(rows, Audience.READERS_OF_THE_STREAM, "ConsumerGroups", "Consume");
+        put(rows, Audience.ANY_ROLE, "ConsumerGroups", "ListGroups");
+        put(
+                rows,
+                Audience.ANY_ROLE_FOR_THE_STREAM,
+                "ConsumerGroups",
+                "CreateGroup GetGroup ListParkedStreams AwaitGroup");
+        put(
+                rows,
+                Audience.UNLIMITED_OPERATORS,
+                "ConsumerGroups",
+                "PauseGroup ResumeGroup ResetGroup DeleteGroup RetryParkedStreams SkipParkedEvents");
         put(rows, Audience.ADMINS, "Users", "AddUser ListUsers RemoveUser RotateToken");
         return rows;
     }
@@ -280,6 +310,27 @@ class AccessMatrixIT {
                                     .setSequence(foreign.sequence())
                                     .setReason("test")
                                     .build();
+                    case "ConsumerGroups/Consume" ->
+                            ConsumeRequest.newBuilder()
+                                    .setJoin(ConsumeRequest.Join.newBuilder().setGroup(GROUP))
+                                    .build();
+                    case "ConsumerGroups/AwaitGroup" ->
+                            AwaitGroupRequest.newBuilder().setGroup(GROUP).build();
+                    case "ConsumerGroups/DeleteGroup" ->
+                            DeleteGroupRequest.newBuilder().setGroup(GROUP).setDryRun(true).build();
+                    case "ConsumerGroups/RetryParkedStreams", "ConsumerGroups/SkipParkedEvents" ->
+                            RetryParkedStreamsRequest.newBuilder()
+                                    .setGroup(GROUP)
+                                    .setSelection(ParkedSelection.newBuilder().setAll(true))
+                                    .build();
+                    // The name is the first field of all these requests.
+                    case "ConsumerGroups/CreateGroup",
+                            "ConsumerGroups/GetGroup",
+                            "ConsumerGroups/ListParkedStreams",
+                            "ConsumerGroups/PauseGroup",
+                            "ConsumerGroups/ResumeGroup",
+                            "ConsumerGroups/ResetGroup" ->
+                            GetGroupRequest.newBuilder().setGroup(GROUP).build();
                     default -> Empty.getDefaultInstance();
                 };
         return request.toByteString();
@@ -393,7 +444,10 @@ class AccessMatrixIT {
                 new Metadata());
         call.request(1);
         call.sendMessage(request);
-        call.halfClose();
+        // A member that leaves at once would get no answer to its request to join.
+        if (!name.endsWith("/Consume")) {
+            call.halfClose();
+        }
         Status.Code code = result.join().getCode();
         call.cancel("done", null);
         assertThat(code)
@@ -422,6 +476,8 @@ class AccessMatrixIT {
                 "POST /console/api",
                 "nodes subscribers audit streams operation");
         put(rows, Audience.READERS, "POST /console/api", "event");
+        put(rows, Audience.ANY_ROLE, "POST /console/api", "groups");
+        put(rows, Audience.ANY_ROLE_FOR_THE_STREAM, "POST /console/api", "group");
         put(rows, Audience.READERS_OF_THE_STREAM, "POST /console/api", "events tail");
         String console =
                 Files.readString(
@@ -449,8 +505,8 @@ class AccessMatrixIT {
     private static boolean isAdmitted(HttpClient http, Caller caller, String route) {
         String[] words = route.split(" ", -1);
         String body =
-                "{\"stream\": \"%s\", \"partition\": \"0\", \"sequence\": \"0\"}"
-                        .formatted(FOREIGN);
+                "{\"stream\": \"%s\", \"partition\": \"0\", \"sequence\": \"0\", \"group\": \"%s\"}"
+                        .formatted(FOREIGN, GROUP);
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(
                                 URI.create("http://127.0.0.1:" + node.managementPort() + words[1]))
@@ -475,7 +531,7 @@ class AccessMatrixIT {
         assertThat(answer).as("%s by %s", route, caller).doesNotStartWith("5");
         return !answer.startsWith("401")
                 && !answer.startsWith("403")
-                && !answer.contains("PERMISSION_DENIED");
+                && !answer.contains("\"error\":\"PERMISSION_DENIED\"");
     }
 
     /// {@return the status and the first line} A live tail reports errors after its headers.
@@ -506,6 +562,46 @@ class AccessMatrixIT {
                     .hasMessageContaining("ridgeline.auth.allow=limited-operators")
                     .message()
                     .doesNotContain(FOREIGN);
+        }
+    }
+
+    @Test
+    void aLimitedUserHasOnlyTheGroupsOfItsOwnStreams() {
+        Caller limited = add("operator,writer", true);
+        try (RidgelineClient client = client(limited)) {
+            assertThatThrownBy(() -> client.group("everything").create())
+                    .isInstanceOf(AccessDeniedException.class);
+            assertThatThrownBy(() ->
+                            client.group("wider")
+                                    .streamPrefix(OWN)
+                                    .streamPrefix("o")
+                                    .start(_ -> {}))
+                    .isInstanceOf(AccessDeniedException.class);
+            Position write =
+                    client.append(OWN + "grouped").event("Happened", "{}").send().position();
+            try (GroupMember _ = client.group("own").streamPrefix(OWN + "g").start(_ -> {})) {
+                client.group("own").await(write, Duration.ofMinutes(1));
+            }
+            assertThat(client.groups().list()).map(GroupStatus::name).containsExactly("own");
+            client.groups().pause("own");
+            assertThatThrownBy(() -> client.groups().delete(GROUP, false))
+                    .isInstanceOf(AccessDeniedException.class)
+                    .message()
+                    .doesNotContain(FOREIGN);
+
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() ->
+                            assertThat(
+                                            client.monitoring()
+                                                    .auditRecords(
+                                                            ListAuditRecordsRequest.newBuilder()
+                                                                    .setUser(name(limited))
+                                                                    .build())
+                                                    .byNode()
+                                                    .get("n1"))
+                                    .map(record -> record.getOperation() + " " + record.getResult())
+                                    .contains("PauseGroup OK", "DeleteGroup PERMISSION_DENIED"));
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.UUID;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,7 +63,8 @@ class CliIT {
                         "events",
                         "duplicate",
                         "ordinal",
-                        "commitTime");
+                        "commitTime",
+                        "position");
         assertThat(first.get("duplicate").asBoolean()).isFalse();
         assertThat(first.get("events")).hasSize(1);
         assertThat(first.get("streams").toString())
@@ -423,5 +425,12 @@ class CliIT {
 
     private static List<String> fields(JsonNode object) {
         return object.properties().stream().map(Map.Entry::getKey).toList();
+    }
+
+    @Nested
+    class Groups extends GroupCommandCases {
+        Groups() {
+            super(folder, node.port());
+        }
     }
 }

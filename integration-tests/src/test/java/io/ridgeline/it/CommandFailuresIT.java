@@ -64,6 +64,11 @@ class CommandFailuresIT {
             Map.ofEntries(
                     entry("bench", "append --seconds 0.01 --warm-up 0"),
                     entry("diagnostics", "--output {}/diagnostics.zip"),
+                    entry("group consume", "--count 0"),
+                    entry("group create", "--stream silent"),
+                    entry("group reset", "--to start"),
+                    entry("group retry", "--all"),
+                    entry("group skip", "--all"),
                     entry("import", "{}/events.jsonl"),
                     entry("partition quorum", "--all --write 1"),
                     entry("partition recover", "--all"),

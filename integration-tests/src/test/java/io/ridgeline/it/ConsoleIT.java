@@ -12,6 +12,8 @@ import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.EventData;
+import io.ridgeline.client.GroupMember;
+import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamPage;
@@ -34,12 +36,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -325,7 +330,7 @@ class ConsoleIT {
                 .hasSize(ORDER_EVENTS)
                 .doesNotHaveDuplicates()
                 .allMatch(row -> row.contains("orders-1042"));
-        assertThat(browser.texts("nav a")).containsExactly("Events", "Overview");
+        assertThat(browser.texts("nav a")).containsExactly("Events", "Groups", "Overview");
         browser.press("nav [href$=overview]");
         browser.awaitText(ROWS, "n3", "alive");
         browser.press("#sign-out");
@@ -445,6 +450,76 @@ class ConsoleIT {
         browser.press("nav [href$=audit]");
         browser.awaitText(ROWS, "alice", "SkipEvent", "malicious");
         browser.screenshot("audit");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 1)
+    void parkedStreamsAreFoundRetriedAndSkipped() {
+        Set<String> handled = ConcurrentHashMap.newKeySet();
+        AtomicBoolean isFixed = new AtomicBoolean();
+        for (String stream : List.of("orders-7", "orders-8", "orders-9")) {
+            client.append(stream).event("OrderBilled", "{}").send();
+        }
+        try (GroupMember _ =
+                client.group("billing")
+                        .shared()
+                        .streamPrefix("orders-")
+                        .type("OrderBilled")
+                        .attempts(2)
+                        .member("billing-0")
+                        .listener(new GroupMember.Listener() {})
+                        .start(event -> {
+                            if (!isFixed.get() && !event.stream().equals("orders-9")) {
+                                throw new IllegalStateException(
+                                        event.stream().equals("orders-7")
+                                                ? "the card has expired"
+                                                : "unknown currency " + MARKUP);
+                            }
+                            handled.add(event.stream());
+                        })) {
+            String parked = "#parked tbody tr";
+            Browser browser = enterToken(reader, "groups");
+            browser.awaitText(ROWS, "billing", "shared");
+            browser.screenshot("groups");
+            browser.press(ROWS + " a");
+            browser.awaitText(parked, "the card has expired", MARKUP);
+            assertThat(browser.texts("main img, main button")).isEmpty();
+            awaitAnswer(
+                    reader,
+                    "operation",
+                    "{'operation':'group-pause', 'group':'billing', 'execute':true}",
+                    "PERMISSION_DENIED");
+            awaitAnswer(
+                    admin,
+                    "operation",
+                    "{'operation':'group-skip', 'group':'billing', 'all':true, 'execute':true}",
+                    "repeat the dry run");
+
+            enterToken(admin, "overview");
+            browser.awaitText("#findings", "Group billing has 2 parked streams");
+            browser.press("#findings [href$='group=billing']");
+            browser.awaitCount(parked, 2);
+            browser.awaitText("#members", "billing-0", "100 %");
+            browser.screenshot("group");
+            browser.press("[name=group-pause]");
+            browser.awaitText(".group-facts", "paused");
+            browser.press("[name=group-resume]:enabled");
+            browser.awaitText("#outcome", "delivers events again");
+
+            browser.press(parked + ":last-child [name=group-skip]");
+            browser.awaitText("#outcome", "Dry run", "orders-8 at version 0");
+            browser.type("#understood", " ");
+            browser.screenshot("group-skip");
+            browser.press("#execute");
+            browser.awaitText("#outcome", "Done");
+            browser.awaitCount(parked, 1);
+            isFixed.set(true);
+            browser.press(parked + " [name=group-retry]");
+            browser.awaitText("#parked", "No stream is parked.");
+            client.group("billing").await(Position.START, PATIENCE);
+            assertThat(handled).containsExactlyInAnyOrder("orders-7", "orders-9");
+        }
+        client.groups().delete("billing", false);
     }
 
     /// Repeats the dry run while a takeover makes it fail.

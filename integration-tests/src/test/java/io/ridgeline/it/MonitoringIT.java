@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.grpc.StatusRuntimeException;
+import io.restassured.RestAssured;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetNodeDetailsRequest;
 import io.ridgeline.api.v1.HealthFinding;
 import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.api.v1.Subscriber;
 import io.ridgeline.api.v1.TransferPartitionRequest;
+import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.ReplicaAction;
 import io.ridgeline.client.RidgelineClient;
@@ -20,6 +22,7 @@ import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.load.ClusterLoad;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Command;
+import io.ridgeline.it.process.CommandTree;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.Prometheus;
@@ -214,6 +217,75 @@ class MonitoringIT {
         }
     }
 
+    /// Parks one stream, and hangs in another one until it is released.
+    private static GroupMember startTroubledGroup(String name, CompletableFuture<String> released) {
+        client.append(name + "-bad").event("Seen", "{}").send();
+        GroupMember member =
+                client.group(name)
+                        .shared()
+                        .streamPrefix(name + "-")
+                        .attempts(1)
+                        .listener(new GroupMember.Listener() {})
+                        .start(event -> {
+                            if (event.stream().endsWith("-bad")) {
+                                throw new IllegalStateException("bad event");
+                            }
+                            released.join();
+                        });
+        eventually(() -> assertThat(client.groups().status(name).parkedStreams()).isOne());
+        client.append(name + "-slow").event("Seen", "{}").send();
+        return member;
+    }
+
+    private static List<Integer> nodesWithSeriesOf(String group) {
+        return cluster.numbers().stream()
+                .filter(node ->
+                        RestAssured.get(
+                                        "http://127.0.0.1:%d/q/metrics"
+                                                .formatted(cluster.node(node).managementPort()))
+                                .asString()
+                                .contains("group=\"" + group + "\""))
+                .toList();
+    }
+
+    @Test
+    void theFindingsAndSeriesOfGroupsFollowTheirLeader() {
+        CompletableFuture<String> released = new CompletableFuture<>();
+        client.group("lonely").source(Source.stream("mail-bad")).create();
+        try (GroupMember _ = startTroubledGroup("mail", released)) {
+            try {
+                eventually(() ->
+                        assertThat(
+                                        CommandTree.run(
+                                                        "health",
+                                                        "--server",
+                                                        "127.0.0.1:" + cluster.node(2).port())
+                                                .out())
+                                .contains(
+                                        "GROUP_MEMBER_BUSY on n1: group mail has a member",
+                                        "GROUP_STREAMS_PARKED on n1: group mail has 1 parked stream")
+                                .containsPattern(
+                                        "GROUP_STALLED on n1: group lonely .* with 1 waiting, and has no members"));
+                assertThat(nodesWithSeriesOf("mail")).containsExactly(1);
+            } finally {
+                released.complete("");
+            }
+
+            IntStream.range(0, PARTITIONS)
+                    .forEach(partition ->
+                            eventually(() -> client.operations().transfer(partition, "n3")));
+            awaitFinding(3, "GROUP_STREAMS_PARKED");
+            eventually(() -> {
+                assertThat(nodesWithSeriesOf("mail")).containsExactly(3);
+                assertThat(details(1).getFindingsList())
+                        .noneMatch(each -> each.getCode().startsWith("GROUP_"));
+            });
+        }
+        client.groups().delete("mail", false);
+        client.groups().delete("lonely", false);
+        eventually(() -> assertThat(nodesWithSeriesOf("mail")).isEmpty());
+    }
+
     private static void awaitSubscribers(Tuple... expected) {
         eventually(() ->
                 assertThat(
@@ -365,6 +437,9 @@ class MonitoringIT {
                 "ALERTS{alertname='RidgelineSubscriberStalled', subscriber='billing', alertstate='firing'}");
         queries.add("sum(rate(ridgeline_events_total[1m])) > 0");
         queries.add(
+                "ALERTS{alertname='RidgelineGroupStalled', group='unattended', alertstate='firing'}");
+        client.group("unattended").create();
+        queries.add(
                 "count(sum by (phase) (rate(ridgeline_append_phase_seconds_sum{phase!='forward'}[1m])) > 0) == 7");
         CompletableFuture<String> released = new CompletableFuture<>();
         try (Prometheus prometheus = new Prometheus(FOLDER, cluster.nodes());
@@ -379,6 +454,7 @@ class MonitoringIT {
             });
         } finally {
             released.complete("");
+            client.groups().delete("unattended", false);
         }
     }
 
@@ -390,6 +466,7 @@ class MonitoringIT {
         assertThat(find("## (\\w+)", runbooks))
                 .isEqualTo(find("alert: (\\w+)", Files.readString(ALERTS)));
         eventually(() -> client.operations().planLayout(LayoutChange.balance()));
+        client.group("billing").type("Never").create();
         assertThat(find("(?m)^  ridgeline (.*)", runbooks))
                 .isNotEmpty()
                 .allSatisfy(command -> {
@@ -397,7 +474,15 @@ class MonitoringIT {
                     if (isTransfer) {
                         coordinateOnTheFirstNode();
                     }
-                    Outcome outcome = cli().run(command.split(" "));
+                    // Only a process has its own folder, for the archive.
+                    Outcome outcome =
+                            command.equals("diagnostics")
+                                    ? cli().run(command)
+                                    : CommandTree.run(
+                                            (command
+                                                            + " --server 127.0.0.1:"
+                                                            + cluster.node(2).port())
+                                                    .split(" "));
                     assertThat(outcome.exit()).as("%s: %s", command, outcome).isZero();
                     if (isTransfer) {
                         assertThat(outcome.out())
