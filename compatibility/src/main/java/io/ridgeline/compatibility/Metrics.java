@@ -13,7 +13,7 @@ final class Metrics {
 
     /// Labels whose values depend on the cluster.
     private static final Set<String> OPEN_LABELS =
-            Set.of("node", "peer", "partition", "subscriber", "le", "quantile");
+            Set.of("node", "peer", "partition", "subscriber", "group", "le", "quantile");
 
     /// Has a series only for the events that have happened.
     private static final String ENGINE_EVENTS = "ridgeline_engine_events_total";

@@ -60,6 +60,9 @@ final class Scenario {
             runEvents();
             runSchemas();
             runBenchmarks();
+            if (transcript.has("group create")) {
+                runGroups();
+            }
             runMonitoring(cluster, management);
             runReplicas();
             runLayout();
@@ -186,6 +189,49 @@ final class Scenario {
         }
     }
 
+    /// Leaves the group `billing`, for its metrics.
+    private void runGroups() throws IOException, InterruptedException {
+        String[] timed = {".checkpointTime", ".lagEvents", ".catchUpSeconds", ".problem"};
+        step("group create audit --stream order-1 --from end").ignoring(timed).run();
+        step("group pause audit").ignoring(timed).run();
+        step("group resume audit").ignoring(timed).run();
+        step("group reset audit --from start --yes").ignoring(".lagEvents").run();
+        run("group consume audit --count 1");
+        step("group delete audit --yes").ignoring(timed).run();
+        step("group show audit").exitsWith(1).run();
+
+        step("group create billing --mode shared --prefix bill- --type Billed --tag shop=1 --from start --attempts 1 --backoff 10ms --max-parked 10")
+                .ignoring(timed)
+                .run();
+        run("append bill-1 --type Billed --tag shop=1 --data wrong");
+        run("append bill-2 --type Billed --tag shop=1 --data wrong");
+        FutureTask<Json> member =
+                new FutureTask<>(() -> run("group consume billing --count 1 -- grep -q right"));
+        Thread.ofPlatform().daemon().start(member);
+        step("group parked billing").until(json -> json.texts(".stream").size() == 2).run();
+        step("group show billing").awaiting(".members[].node").ignoring(timed).run();
+        run("append bill-3 --type Billed --tag shop=1 --data right");
+        awaitEnd(member, "the member");
+        step("group await billing").exitsWith(1).run();
+        run("group skip billing bill-1 --yes");
+        run("group retry billing --all");
+        step("group list")
+                .awaiting(".checkpointTime", ".lagEvents")
+                .ignoring(".catchUpSeconds", ".problem")
+                .run();
+        step("group reset billing --to end --yes").ignoring(".lagEvents").run();
+        run("group await billing --within 1m");
+    }
+
+    private static void awaitEnd(FutureTask<Json> command, String name)
+            throws IOException, InterruptedException {
+        try {
+            command.get(1, TimeUnit.MINUTES);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException(name + " did not end", e);
+        }
+    }
+
     private void runBenchmarks() throws IOException, InterruptedException {
         for (String load :
                 List.of(
@@ -228,15 +274,16 @@ final class Scenario {
                     () -> management.scrape(cluster.managementPorts()),
                     scrape -> scrape.contains("subscriber=\"projection\""));
         }
+        if (transcript.has("group create")) {
+            Await.until(
+                    () -> management.scrape(cluster.managementPorts()),
+                    scrape -> scrape.contains("group=\"billing\""));
+        }
         // The first scrape registers the meters of the plugins.
         management.scrape(cluster.managementPorts());
         Metrics.describeScrape(management.scrape(cluster.managementPorts()), dashboards(), metrics);
         run("append wake-1 --type Woken --data 1");
-        try {
-            subscriber.get(1, TimeUnit.MINUTES);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("the subscriber did not end", e);
-        }
+        awaitEnd(subscriber, "the subscriber");
     }
 
     private String dashboards() throws IOException {

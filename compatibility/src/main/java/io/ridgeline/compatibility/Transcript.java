@@ -61,7 +61,8 @@ final class Transcript {
         List<String> arguments = new ArrayList<>(List.of(line.split(" ", -1)));
         placeholders.forEach((placeholder, value) ->
                 arguments.replaceAll(each -> each.replace(placeholder, value)));
-        arguments.add("--json");
+        arguments.add(
+                arguments.contains("--") ? arguments.indexOf("--") : arguments.size(), "--json");
         return arguments;
     }
 
