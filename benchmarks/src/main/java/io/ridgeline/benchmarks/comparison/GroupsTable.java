@@ -32,6 +32,7 @@ final class GroupsTable {
     private static final int MEMBERS_PER_CLIENT = 50;
     private static final int BACKLOG = 1_000_000;
     private static final int EVENTS_PER_APPEND = 500;
+private static final GroupMember.Listener QUIET = new GroupMember.Listener() {};
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     /// Longer than the 30 seconds after which a group passes the events of others.
@@ -63,7 +64,8 @@ final class GroupsTable {
             measurePause(cluster, client, "STOP", "frozen", "10 s");
             measureBacklog(cluster, client);
         }
-        compareIdleGroups();
+        measureCheckpoints();
+compareIdleGroups();
         return rows.toString();
     }
 
@@ -232,7 +234,7 @@ final class GroupsTable {
                         .streamPrefix("backlog-")
                         .shared()
                         .attempts(1)
-                        .listener(new GroupMember.Listener() {})
+                        .listener(QUIET)
                         .start(handler)) {
             for (int appended = 0; appended < BACKLOG; appended += EVENTS_PER_APPEND) {
                 Append append = client.append("backlog-long");
@@ -278,8 +280,7 @@ final class GroupsTable {
                     clients.add(with.connect());
                 }
                 Group group = clients.getLast().group(newName()).shared();
-                (i % 2 == 0 ? group.streamPrefix("none" + i + "-") : group.type("None" + i))
-                        .start(_ -> {});
+                (i % 2 == 0 ? group.streamPrefix("none" + i + "-") : group.type("None" + i)).listener(QUIET).start(_ -> {});
             }
             Turns.Side[] sides = {_ -> load.append(64, turn), _ -> plainLoad.append(64, turn)};
             Turns.take("warm-up", TURNS, sides);

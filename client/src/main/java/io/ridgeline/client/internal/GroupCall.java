@@ -16,17 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /// One `Consume` call of a member. Thread-safe.
 public final class GroupCall {
-    private static final long HEARTBEAT_MILLIS = 1_500;
-
-    /// A node sends something at least every three seconds.
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long LEAVE_MILLIS = 2_000;
 
     final Node node;
     private final ClientCall<ConsumeRequest, List<byte[]>> call;
     private final CountDownLatch ended = new CountDownLatch(1);
-    private volatile long heardAtNanos = System.nanoTime();
+
     private volatile @Nullable Failure failure;
 
     /// Guarded by this.
@@ -49,7 +46,7 @@ public final class GroupCall {
                 new ClientCall.Listener<>() {
                     @Override
                     public void onMessage(List<byte[]> message) {
-                        heardAtNanos = System.nanoTime();
+
                         node.answered();
                         try {
                             receiver.onMessage(GroupCall.this, message.get(0));
@@ -85,21 +82,12 @@ public final class GroupCall {
         return failure == null;
     }
 
-    /// Sends heartbeats until the call ends.
+    /// Sends heartbeats until the call ends. The [Watchdog] ends it if the node hangs.
     Failure keepAlive() throws InterruptedException {
-        for (long before = System.nanoTime();
-                !ended.await(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS); ) {
-            long now = System.nanoTime();
-            // After a pause of this process, the node's messages may not have been read yet.
-            boolean wasPaused = now - before > TimeUnit.MILLISECONDS.toNanos(2 * HEARTBEAT_MILLIS);
-            before = now;
-            if (now - heardAtNanos > SILENCE_NANOS && !wasPaused) {
-                cancel(
-                        Failure.of(
-                                ErrorCode.UNAVAILABLE,
-                                Outcome.NOTHING_HAPPENED,
-                                "the node has fallen silent"));
-            }
+        // The members of a process send at the same moments, which takes fewer packets.
+        while (!ended.await(
+                HEARTBEAT_NANOS - Math.floorMod(System.nanoTime(), HEARTBEAT_NANOS),
+                TimeUnit.NANOSECONDS)) {
             send(ConsumeRequest.newBuilder());
         }
         return Objects.requireNonNull(failure);

@@ -41,7 +41,10 @@ public final class OpenCalls implements ClientInterceptor {
         ClientCall<Q, R> call = next.newCall(method, options);
         return options.getOption(UNWATCHED)
                 ? call
-                : new Call<>(call, method.getType().clientSendsOneMessage());
+                : new Call<>(
+                        call,
+                        method.getType().clientSendsOneMessage()
+                                || method.equals(GrpcMethods.CONSUME));
     }
 
     /// Adds the test for unanswered requests in a call that stays open between requests.

@@ -176,10 +176,7 @@ public final class NewEventWatcher {
             due.addAll(watches);
             return;
         }
-        // Only now, so that it has all watches that may have missed these events.
-        if (isIndexOutdated.getAndSet(false)) {
-            index = new SelectionIndex<>(watches, watch -> watch.selection);
-        }
+        
         for (long next = before.sequence() + 1; next <= end.sequence(); ) {
             List<Entry> page =
                     partition
@@ -206,11 +203,16 @@ public final class NewEventWatcher {
         while (event.next()) {
             if (GroupSelection.isOfClient(event)) {
                 isOfClient = true;
-                index.forEachCandidate(transaction, event, check);
+                currentIndex().forEachCandidate(transaction, event, check);
             }
         }
         if (isOfClient) {
             clientEventAtNanos = System.nanoTime();
         }
     }
+
+/// {@return an index with all watches that may have missed the events being scanned}
+private SelectionIndex<Watch> currentIndex() {
+if (isIndexOutdated.get() && isIndexOutdated.getAndSet(false)) { index = new SelectionIndex<>(watches, watch -> watch.selection); }
+return index; }
 }

@@ -80,21 +80,21 @@ final class GroupLag {
                 || (!found.isComplete() && found.events() == 0)) {
             return -1;
         }
-        return found.isComplete() && group.checkpoint() >= found.last() ? 0 : found.events();
+        return found.events() == 0 || (found.isComplete() && group.checkpoint() >= found.last()) ? 0 : found.events();
     }
 
     private int retryingStreams() {
         return group.parked().all().size() - group.parked().parkedCount();
     }
 
-    void onTimer(long nowNanos) {
+    void sample(long nowNanos) {
         long events = lagEvents();
         boolean isCatchingUp = retryingStreams() == 0 || group.handledEvents() != handledEvents;
-        if (group.checkpoint() != checkpoint || (events == 0 && isCatchingUp)) {
+        long present = group.checkpoint();
+if (present != checkpoint || (events == 0 && isCatchingUp)) {
             movedAtNanos = nowNanos;
         }
-        checkpoint = group.checkpoint();
-        handledEvents = group.handledEvents();
+        checkpoint = present; handledEvents = group.handledEvents();
         if (nowNanos - newer.atNanos() >= SAMPLE_NANOS || (newer.lagEvents() < 0 && events >= 0)) {
             Sample next = new Sample(nowNanos, handledEvents, events);
             older = newer.lagEvents() < 0 ? next : newer;

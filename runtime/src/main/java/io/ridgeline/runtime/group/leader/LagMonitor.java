@@ -22,6 +22,9 @@ final class LagMonitor {
     private static final Logger LOG = Logger.getLogger(LagMonitor.class);
     private static final int PAUSE_FACTOR = 9;
 
+/// Nothing waits for the search of a group without events of its own.
+private static final int QUIET_PAUSE_FACTOR = 99;
+
     /// Quiet groups move only this soon after an append, so that an idle cluster writes nothing
     /// (G10).
     private static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -31,12 +34,13 @@ final class LagMonitor {
     private final Map<Group, GroupLag> lags = new LinkedHashMap<>();
     private final SequencedSet<GroupLag> awaited = new LinkedHashSet<>();
 
-    /// With whether the progress is worth storing.
-    private final SequencedMap<GroupLag, Boolean> due = new LinkedHashMap<>();
+    private final SequencedSet<GroupLag> due = new LinkedHashSet<>();
+private final SequencedSet<GroupLag> quiet = new LinkedHashSet<>();
 
     private boolean isSearchingAwaited;
     private boolean isSearchingDue;
     private boolean isMoving;
+private long quietAtNanos = System.nanoTime();
 
     /// @param turns runs a task in the leader's next turn, unless its term has ended
     LagMonitor(LeaderDependencies node, Executor turns) {
@@ -63,6 +67,7 @@ final class LagMonitor {
             lag.close();
             awaited.remove(lag);
             due.remove(lag);
+quiet.remove(lag);
         }
     }
 
@@ -71,18 +76,12 @@ final class LagMonitor {
         awaited.add(of(group));
     }
 
-    void onTimer(long nowNanos) {
-        boolean isActive = node.watcher().hasClientEventsSince(nowNanos - ACTIVE_NANOS);
-        if (!isActive) {
-            due.values().removeIf(Boolean::booleanValue);
-        }
+    void onTimer(long nowNanos, boolean takesSamples) {
+        
         for (GroupLag lag : lags.values()) {
-            lag.onTimer(nowNanos);
+            if (takesSamples) { lag.sample(nowNanos); }
             if (lag.isSearchDue(nowNanos)) {
-                due.put(lag, false);
-            } else if (isActive && lag.isQuiet(nowNanos)) {
-                due.putIfAbsent(lag, true);
-            }
+                due.add(lag); quiet.remove(lag); } else if (lag.isQuiet(nowNanos)) { quiet.add(lag); }
         }
     }
 
@@ -104,17 +103,19 @@ final class LagMonitor {
                         }
                     });
         }
-        if (!isSearchingDue && !due.isEmpty()) {
-            isSearchingDue = true;
-            Map.Entry<GroupLag, Boolean> next = due.pollFirstEntry();
-            GroupLag lag = next.getKey();
+        long now = System.nanoTime();
+boolean isQuiet = due.isEmpty() && !quiet.isEmpty() && now - quietAtNanos >= 0 && node.watcher().hasClientEventsSince(now - ACTIVE_NANOS);
+if (!isSearchingDue && (isQuiet || !due.isEmpty())) {
+isSearchingDue = true;
+GroupLag lag = (isQuiet ? quiet : due).removeFirst();
             lag.onSearchBegun(System.nanoTime());
             search(
                     lag,
                     LagSearch.COUNTED_MAX,
                     (found, searched) -> {
                         lag.onSearched(found, searched.rewinds());
-                        move(lag, found, searched, next.getValue());
+                        move(lag, found, searched, isQuiet);
+if (isQuiet) { quietAtNanos = System.nanoTime() + QUIET_PAUSE_FACTOR * found.workNanos(); }
                         node.timer()
                                 .schedule(
                                         Duration.ofNanos(PAUSE_FACTOR * found.workNanos()),

@@ -34,7 +34,7 @@ public final class LeaderLoop {
 
     private static final Logger LOG = Logger.getLogger(LeaderLoop.class);
     private static final Duration TICK = Duration.ofMillis(250);
-    private static final int TICKS_PER_STATUS = 4;
+    private static final int TICKS_PER_SECOND = 4;
 
     /// Further messages are dropped, as if the network had lost them.
     private static final int INPUTS_MAX = 20_000;
@@ -130,11 +130,10 @@ public final class LeaderLoop {
         }
         guarded(() -> {
             if (term != null) {
-                if (isTick) {
-                    term.onTimer();
-                }
+                boolean isSecond = isTick && ticks++ % TICKS_PER_SECOND == 0;
+if (isTick) { term.onTimer(isSecond); }
                 term.endTurn();
-                if (isTick && ticks++ % TICKS_PER_STATUS == 0) {
+                if (isSecond) {
                     statuses = term.statuses();
                 }
             }

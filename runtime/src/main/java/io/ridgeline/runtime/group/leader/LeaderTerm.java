@@ -91,10 +91,11 @@ final class LeaderTerm implements GroupLeader.Host {
         }
     }
 
-    void onTimer() {
+    /// @param isSecond whether a second has passed since this was last true
+void onTimer(boolean isSecond) {
         long now = System.nanoTime();
         leader.onTimer(now);
-        lags.onTimer(now);
+        lags.onTimer(now, isSecond);
         awaits.onTimer(now);
     }
 

@@ -32,13 +32,15 @@ import org.jspecify.annotations.Nullable;
 /// Unlike a subscription, it also runs while its client reads nothing, and for a moment after its
 /// end.
 final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements MemberSession.Call {
-    private static final long HEARTBEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_400);
+    /// Longer pauses end at a multiple of this time, so that idle members are served together.
+private static final long GRID_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private static final int MESSAGES_AHEAD = 16;
 
     /// A client that has this much to read may not send further answers, which would bring it more.
     private static final long UNREAD_BYTES_MAX = 8 << 20;
 
-    private static final EncodedMessage HEARTBEAT = EncodedMessage.of(new byte[0]);
+    
 
     private final ServerCall<ConsumeRequest, EncodedMessage> call;
     private final MemberDependencies node;
@@ -51,6 +53,8 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
     private final AtomicInteger work = new AtomicInteger();
     private final long startedNanos = System.nanoTime();
     private volatile Executor executor;
+private volatile long heardAtNanos = startedNanos;
+private final AtomicInteger messagesToRequest = new AtomicInteger(MESSAGES_AHEAD);
 
     // Used by the thread that holds the work.
     private @Nullable MemberSession session;
@@ -58,9 +62,9 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
     private boolean hasHeaders;
     private boolean isClosed;
     private boolean isDone;
-    private int messagesToRequest = MESSAGES_AHEAD;
+    
     private long unreadBytes;
-    private long sentAtNanos = startedNanos;
+    
     private long timerAtNanos = startedNanos;
 
     MemberCall(
@@ -81,8 +85,12 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
 
     @Override
     public void onMessage(ConsumeRequest message) {
-        submit(() -> {
-            messagesToRequest++;
+        heardAtNanos = System.nanoTime();
+int taken = messagesToRequest.incrementAndGet();
+if (message.getMessageCase() == ConsumeRequest.MessageCase.MESSAGE_NOT_SET && taken < MESSAGES_AHEAD / 2) {
+// A heartbeat can wait for the next step.
+return; }
+submit(() -> {
             if (isClosed) {
                 return;
             }
@@ -90,8 +98,7 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
                 session.onMessage(message, System.nanoTime());
             } else if (!hasJoin && message.hasJoin()) {
                 join(message.getJoin());
-            } else if (!hasJoin
-                    || message.getMessageCase() != ConsumeRequest.MessageCase.MESSAGE_NOT_SET) {
+            } else if (message.getMessageCase() != ConsumeRequest.MessageCase.MESSAGE_NOT_SET) {
                 throw RefusedException.invalid(
                         "join",
                         "must be the first message, and only heartbeats may follow until it is answered");
@@ -110,7 +117,8 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
                                     if (failure != null) {
                                         close(UnaryResponses.refusal(failure));
                                     } else if (!isClosed) {
-                                        String name =
+                                        heardAtNanos = System.nanoTime();
+String name =
                                                 join.getMember().isEmpty()
                                                         ? access.address()
                                                         : join.getMember();
@@ -206,10 +214,11 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
             close(Refusal.missingRequest());
         }
         boolean hasMore = false;
-        long nanosUntilStep = HEARTBEAT_NANOS;
+        long nanosUntilStep = GroupTimings.REPORT_NANOS;
         if (session != null) {
             Dispatcher dispatcher = session.dispatcher();
-            if (isClosed) {
+            dispatcher.onHeartbeat(heardAtNanos);
+if (isClosed) {
                 dispatcher.leave();
             } else if (hasEvents.getAndSet(false)) {
                 dispatcher.onEvents();
@@ -221,16 +230,11 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
             finish();
             return false;
         }
-        if (session != null && now - sentAtNanos >= HEARTBEAT_NANOS) {
-            send(HEARTBEAT);
-        }
-        if (!isClosed
-                && messagesToRequest > 0
-                && (unreadBytes < UNREAD_BYTES_MAX || call.isReady())) {
-            call.request(messagesToRequest);
-            messagesToRequest = 0;
-        }
-        wakeAt(now + nanosUntilStep, now);
+        
+        if (!isClosed && messagesToRequest.get() >= MESSAGES_AHEAD / 2 && (unreadBytes < UNREAD_BYTES_MAX || call.isReady())) {
+call.request(messagesToRequest.getAndSet(0)); }
+long next = now + nanosUntilStep;
+wakeAt(nanosUntilStep > 2 * GRID_NANOS ? Math.ceilDiv(next, GRID_NANOS) * GRID_NANOS : next, now);
         return hasMore;
     }
 
@@ -275,7 +279,7 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
         call.sendMessage(message);
         unreadBytes = call.isReady() ? 0 : unreadBytes + message.length();
 
-        sentAtNanos = System.nanoTime();
+        
     }
 
     @Override

@@ -28,7 +28,7 @@ final class MemberFeeds {
 
     /// The time after which an idle feed passes the events of others, so that its next event is not
     /// behind a long search.
-    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long CATCH_UP_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final MemberDependencies node;
     private final GroupSelection selection;
