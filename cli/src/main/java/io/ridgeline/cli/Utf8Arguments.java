@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Decodes the arguments of the process as UTF-8 in any locale. The JVM uses the locale and
 /// replaces bytes that do not fit, so that two names could become one.
@@ -20,19 +21,23 @@ final class Utf8Arguments {
 
     private static final char REPLACEMENT = '\uFFFD';
 
+    private static final String END_OF_OPTIONS = "--";
+
     private Utf8Arguments() {}
 
     /// {@return the arguments of `main` as the caller wrote them}
     ///
     /// @throws IllegalArgumentException if an argument is not UTF-8, or cannot be restored
     static String[] of(String... arguments) {
-        if (Arrays.stream(arguments).allMatch(Utf8Arguments::isAscii)) {
+        if (Arrays.stream(arguments).allMatch(Utf8Arguments::isAscii)
+                && !List.of(arguments).contains(END_OF_OPTIONS)) {
             return arguments;
         }
         Charset locale =
                 Charset.forName(
                         System.getProperty("sun.jnu.encoding", "UTF-8"), StandardCharsets.UTF_8);
-        return decode(commandLine(), locale, arguments);
+        byte[] commandLine = commandLine();
+        return decode(commandLine, locale, withAllOperands(commandLine, locale, arguments));
     }
 
     /// @param commandLine the raw arguments, those of `main` last; empty if unknown
@@ -49,6 +54,21 @@ final class Utf8Arguments {
                     known ? strict(raw.get(options + i), i) : undamaged(arguments[i], locale, i);
         }
         return decoded;
+    }
+
+    /// {@return the arguments, with all words that followed `--`} A native executable may take
+    /// words such as `-Dkey=value` for itself, even if they belong to the command of a consumer.
+    static String[] withAllOperands(byte[] commandLine, Charset locale, String... arguments) {
+        List<String> raw =
+                split(commandLine).stream().map(word -> new String(word, locale)).toList();
+        int end = List.of(arguments).indexOf(END_OF_OPTIONS);
+        if (end < 0 || !raw.contains(END_OF_OPTIONS)) {
+            return arguments;
+        }
+        return Stream.concat(
+                        Stream.of(arguments).limit(end),
+                        raw.stream().skip(raw.indexOf(END_OF_OPTIONS)))
+                .toArray(String[]::new);
     }
 
     private static boolean isAscii(String text) {

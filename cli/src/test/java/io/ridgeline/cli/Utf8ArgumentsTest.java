@@ -60,4 +60,13 @@ class Utf8ArgumentsTest {
                     .hasMessageContaining("LC_ALL=C.UTF-8");
         }
     }
+
+    @Test
+    void aCommandKeepsTheWordsThatLookLikeOptionsOfTheRuntime() {
+        byte[] line = "cli\0-Down=1\0consume\0--\0java\0-Da=b\0Main\0".getBytes(UTF_8);
+        assertThat(Utf8Arguments.withAllOperands(line, UTF_8, "consume", "--", "java", "Main"))
+                .containsExactly("consume", "--", "java", "-Da=b", "Main");
+        assertThat(Utf8Arguments.withAllOperands(new byte[0], UTF_8, "consume", "--", "java"))
+                .containsExactly("consume", "--", "java");
+    }
 }
