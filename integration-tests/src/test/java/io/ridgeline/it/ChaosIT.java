@@ -39,7 +39,7 @@ class ChaosIT {
         run(
                 "groups",
                 TestEnvironment.setting("it.chaos.groups.seconds", 15),
-                (folder, seed) -> new ChaosRun(folder, 3, seed, false).withGroups());
+                (folder, seed) -> new ChaosRun(folder, 3, seed, true).withGroups());
     }
 
     /// One node stores its data in PostgreSQL, and the other two in files.

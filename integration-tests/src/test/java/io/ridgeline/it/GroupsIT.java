@@ -25,6 +25,7 @@ import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.SegmentFiles;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.spi.tck.FreePorts;
 import java.io.IOException;
@@ -60,7 +61,10 @@ class GroupsIT {
     private static final GroupMember.Listener QUIET = new GroupMember.Listener() {};
     private static final Path FOLDER = TestEnvironment.folder(GroupsIT.class, "node");
     private static final Node.Launcher LAUNCHER =
-            Node.on(FOLDER.resolve("data")).with("ridgeline.partitions", "4").port(FreePorts.tcp());
+            Node.on(FOLDER.resolve("data"))
+                    .with("ridgeline.partitions", "4")
+                    .with("ridgeline.groups.history", "1s")
+                    .port(FreePorts.tcp());
 
     private static Node node = LAUNCHER.start();
     private static final RidgelineClient client =
@@ -499,7 +503,7 @@ class GroupsIT {
     }
 
     @Test
-    void groupsSurviveACrashAndStayHiddenFromReaders() {
+    void groupsSurviveTrimsAndACrashAndStayHiddenFromReaders() throws IOException {
         try (GroupMember _ =
                 client.group("crash")
                         .streamPrefix("crash-")
@@ -514,8 +518,15 @@ class GroupsIT {
                         })) {
             append("crash-bad");
             client.group("crash").await(append("crash-a"), PATIENCE);
-            // Any change of a group also stores its progress.
-            client.group("crash").attempts(2).create();
+            // Each change stores the large filter again, which soon causes a snapshot, and then a
+            // trim.
+            client.group("large").streamPrefix("x".repeat(15_000)).create();
+            long trims = storedTrims();
+            until(() -> {
+                client.groups().pause("large");
+                client.groups().resume("large");
+                return storedTrims() > trims;
+            });
             node.kill();
             node = LAUNCHER.start();
             client.group("crash").await(append("crash-a"), PATIENCE);
@@ -573,5 +584,9 @@ class GroupsIT {
             }
         }
         assertThat(seen).containsExactly("restored-b@0", "restored-d@0");
+    }
+
+    private static long storedTrims() throws IOException {
+        return SegmentFiles.count(node.data(), "$trim/$groups");
     }
 }

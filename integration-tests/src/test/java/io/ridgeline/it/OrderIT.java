@@ -21,6 +21,9 @@ import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.api.v1.Trim;
+import io.ridgeline.client.GroupMember;
+import io.ridgeline.client.Position;
+import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.events.GrpcError;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.process.Cli;
@@ -38,6 +41,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
@@ -45,7 +49,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The cluster order on three nodes with two replicas, so that each lacks some partitions. The
-/// clock of the third one is an hour behind. All calls are plain gRPC, without routing.
+/// clock of the third one is an hour behind. All reads are plain gRPC, without routing.
 @Tag("ci")
 class OrderIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -81,6 +85,7 @@ class OrderIT {
                 streamsAreReadAndFollowedAnywhere(cluster);
                 new Cli(folder, cluster.node(1).port()).lines("partition", "split", "0", "--wait");
                 extendChain(cluster, 30);
+                membersJoinAnywhere(cluster);
                 for (Iterator<SubscribeFrame> frames : live) {
                     assertThat(take(frames, chain.size()))
                             .extracting(RecordedEvent::getOrdinal)
@@ -90,6 +95,23 @@ class OrderIT {
                 aPartitionWithoutAQuorumStopsOnlyOrderedReaders(cluster, live.getFirst());
                 trimsHideEventsAnywhere(cluster);
             });
+        }
+    }
+
+    /// One of the nodes has no replica of the groups' stream.
+    private void membersJoinAnywhere(LocalCluster cluster) {
+        for (Node node : cluster.nodes()) {
+            List<Long> handled = new CopyOnWriteArrayList<>();
+            try (RidgelineClient client = RidgelineClient.connect("127.0.0.1:" + node.port());
+                    GroupMember _ =
+                            client.group("at-" + node.port())
+                                    .start(event -> handled.add(event.ordinal()))) {
+                extendChain(cluster, 3);
+                client.group("at-" + node.port()).await(Position.START, PATIENCE);
+                assertThat(handled).isEqualTo(chain);
+                assertThat(client.groups().status("at-" + node.port()).members().getFirst().node())
+                        .isEqualTo(node.ready().get("node").asText());
+            }
         }
     }
 

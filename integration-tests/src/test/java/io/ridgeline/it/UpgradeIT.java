@@ -125,6 +125,8 @@ class UpgradeIT {
                                     RidgelineException.class,
                                     e -> assertThat(e.code()).isEqualTo(ErrorCode.UPGRADE_REQUIRED))
                             .hasMessageContaining("upgrade finish");
+                    assertThatThrownBy(client.group("early")::create)
+                            .hasMessageContaining("upgrade finish");
                 }
                 assertThat(client.operations().finishUpgrade()).isEmpty();
                 Awaitility.await("the newest log version on all nodes")

@@ -6,9 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Damages the log files of a node.
+/// Searches and damages the log files of a node.
 public final class SegmentFiles {
     private SegmentFiles() {}
 
@@ -30,6 +31,21 @@ public final class SegmentFiles {
             }
         }
         return damaged;
+    }
+
+    /// {@return how often an ASCII text is in the segments}
+    public static long count(Path data, String text) throws IOException {
+        long count = 0;
+        for (Path bucket : list(data.resolve("storage-file"), "bucket-")) {
+            for (Path segment : list(bucket, "segment-")) {
+                count +=
+                        Pattern.compile(text, Pattern.LITERAL)
+                                .matcher(Files.readString(segment, StandardCharsets.ISO_8859_1))
+                                .results()
+                                .count();
+            }
+        }
+        return count;
     }
 
     private static List<Path> list(Path folder, String prefix) throws IOException {

@@ -1,20 +1,25 @@
 package io.ridgeline.it.compatibility.data;
 
 import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.GroupHandler;
+import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Records opaque checkpoints, each with the events that follow it. Unlike [FeatureWorkload], it
-/// does not compile against 7dbcdf86, which lacks the cluster order.
+/// Records opaque checkpoints, each with the events that follow it, and a consumer group. Unlike
+/// [FeatureWorkload], it does not compile against 7dbcdf86, which lacks the cluster order.
 final class OrderWorkload {
     static final String FILE = "opaque-checkpoints.txt";
+
+    static final String GROUPS_FILE = "groups.txt";
 
     private OrderWorkload() {}
 
@@ -34,7 +39,45 @@ final class OrderWorkload {
             Files.write(
                     Path.of(arguments[1], FILE),
                     checkpoints.stream().map(each -> line(client, each)).toList());
+            parkAStream(client);
+            Files.write(Path.of(arguments[1], GROUPS_FILE), groups(client));
         }
+    }
+
+    private static void parkAStream(RidgelineClient client) {
+        RecordedEvent last =
+                client.read(Source.all()).backward().limit(1).stream().findFirst().orElseThrow();
+        GroupHandler handler =
+                event -> {
+                    if (event.stream().equals("imported")) {
+                        throw new IOException("recorded");
+                    }
+                };
+        try (GroupMember _ =
+                client.group("recorded")
+                        .shared()
+                        .attempts(1)
+                        .listener(new GroupMember.Listener() {})
+                        .start(handler)) {
+            client.group("recorded")
+                    .await(client.end(Source.partition(last.partition())), Duration.ofMinutes(1));
+        }
+        client.groups().pause("recorded");
+    }
+
+    /// {@return the stored facts of each group}
+    static List<String> groups(RidgelineClient client) {
+        return client.groups().list().stream()
+                .map(group ->
+                        List.of(
+                                        group.name(),
+                                        group.isShared(),
+                                        group.state(),
+                                        group.attempts(),
+                                        client.groups().parked(group.name(), "", 0).streams(),
+                                        group.checkpoint() >= 0)
+                                .toString())
+                .toList();
     }
 
     /// {@return a checkpoint, a tab, and the ordinals of the events that follow it}

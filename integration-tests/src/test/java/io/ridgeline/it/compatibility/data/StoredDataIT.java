@@ -9,7 +9,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
+import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.PartitionReport;
+import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.Read;
 import io.ridgeline.client.RecordedEvent;
@@ -28,8 +30,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +66,10 @@ class StoredDataIT {
                         .containsExactlyElementsOf(stored.lines("events.txt"));
                 checkIndexes(client);
                 checkCheckpoints(stored, client);
+                if (stored.has(OrderWorkload.GROUPS_FILE)) {
+                    assertThat(OrderWorkload.groups(client))
+                            .isEqualTo(stored.lines(OrderWorkload.GROUPS_FILE));
+                }
                 if (stored.has("schemas.jsonl")) {
                     checkOutput(stored, "schemas.jsonl", "schema", "list");
                     checkOutput(stored, "compatibility.jsonl", "schema", "compatibility");
@@ -77,8 +85,23 @@ class StoredDataIT {
                     checkImports(stored, archive.startsWith("96c591a"));
                 }
                 checkWrites(client);
+                checkNewGroup(client);
             }
         }
+    }
+
+    /// A group gets each event once, also those without a commit time.
+    private static void checkNewGroup(RidgelineClient client) {
+        Queue<UUID> handled = new ConcurrentLinkedQueue<>();
+        try (GroupMember _ = client.group("new").shared().start(event -> handled.add(event.id()))) {
+            client.group("new").await(Position.START, Duration.ofMinutes(1));
+        }
+        assertThat(handled)
+                .containsExactlyInAnyOrderElementsOf(
+                        read(client, Source.all()).stream()
+                                .filter(event -> !event.isSkipped())
+                                .map(RecordedEvent::id)
+                                .toList());
     }
 
     /// Finds each event by its stream, its id and its tags.

@@ -176,7 +176,7 @@ public final class NewEventWatcher {
             due.addAll(watches);
             return;
         }
-        
+
         for (long next = before.sequence() + 1; next <= end.sequence(); ) {
             List<Entry> page =
                     partition
@@ -211,8 +211,11 @@ public final class NewEventWatcher {
         }
     }
 
-/// {@return an index with all watches that may have missed the events being scanned}
-private SelectionIndex<Watch> currentIndex() {
-if (isIndexOutdated.get() && isIndexOutdated.getAndSet(false)) { index = new SelectionIndex<>(watches, watch -> watch.selection); }
-return index; }
+    /// {@return an index with all watches that may have missed the events being scanned}
+    private SelectionIndex<Watch> currentIndex() {
+        if (isIndexOutdated.get() && isIndexOutdated.getAndSet(false)) {
+            index = new SelectionIndex<>(watches, watch -> watch.selection);
+        }
+        return index;
+    }
 }

@@ -80,7 +80,9 @@ final class GroupLag {
                 || (!found.isComplete() && found.events() == 0)) {
             return -1;
         }
-        return found.events() == 0 || (found.isComplete() && group.checkpoint() >= found.last()) ? 0 : found.events();
+        return found.events() == 0 || (found.isComplete() && group.checkpoint() >= found.last())
+                ? 0
+                : found.events();
     }
 
     private int retryingStreams() {
@@ -91,10 +93,11 @@ final class GroupLag {
         long events = lagEvents();
         boolean isCatchingUp = retryingStreams() == 0 || group.handledEvents() != handledEvents;
         long present = group.checkpoint();
-if (present != checkpoint || (events == 0 && isCatchingUp)) {
+        if (present != checkpoint || (events == 0 && isCatchingUp)) {
             movedAtNanos = nowNanos;
         }
-        checkpoint = present; handledEvents = group.handledEvents();
+        checkpoint = present;
+        handledEvents = group.handledEvents();
         if (nowNanos - newer.atNanos() >= SAMPLE_NANOS || (newer.lagEvents() < 0 && events >= 0)) {
             Sample next = new Sample(nowNanos, handledEvents, events);
             older = newer.lagEvents() < 0 ? next : newer;

@@ -30,8 +30,11 @@ import org.jboss.logging.Logger;
 final class GroupStream {
     static final StreamKey KEY = new StreamKey(InternalStreams.GROUPS, InternalStreams.GROUPS);
 
+    static final String TYPE = "$groups";
+    static final String CONTENT_TYPE = "application/octet-stream";
+
     private static final Logger LOG = Logger.getLogger(GroupStream.class);
-    private static final String TYPE = "$groups";
+
     private static final int PAGE_BYTES = 1 << 20;
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration TRIM_PAUSE_MAX = Duration.ofHours(1);
@@ -84,6 +87,13 @@ final class GroupStream {
                 .filter(event -> event.version() == version && event.type().equals(TYPE));
     }
 
+    static ByteBuffer withTime(ByteBuffer event) {
+        return ByteBuffer.allocate(Long.BYTES + event.remaining())
+                .putLong(System.currentTimeMillis())
+                .put(event)
+                .flip();
+    }
+
     private static ByteBuffer content(InternalEvent event) {
         return ByteBuffer.wrap(event.data().substring(Long.BYTES).toByteArray());
     }
@@ -95,11 +105,7 @@ final class GroupStream {
             return InternalStreamReader.linearizable(reads, KEY, READ_TIMEOUT).nextVersion()
                     == write.version();
         }
-        ByteBuffer data =
-                ByteBuffer.allocate(Long.BYTES + event.remaining())
-                        .putLong(System.currentTimeMillis())
-                        .put(event)
-                        .flip();
+
         Expectation expected =
                 write.version() == 0
                         ? new Expectation.NoStream()
@@ -110,8 +116,8 @@ final class GroupStream {
                         partition(),
                         new StreamCondition(KEY, expected),
                         TYPE,
-                        "application/octet-stream",
-                        data,
+                        CONTENT_TYPE,
+                        withTime(event),
                         UNKNOWN);
         // Only after an append, so that an idle cluster writes nothing (G10).
         if (isAppended && System.nanoTime() - trimAtNanos >= 0) {

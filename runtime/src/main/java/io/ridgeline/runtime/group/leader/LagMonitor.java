@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -22,8 +21,8 @@ final class LagMonitor {
     private static final Logger LOG = Logger.getLogger(LagMonitor.class);
     private static final int PAUSE_FACTOR = 9;
 
-/// Nothing waits for the search of a group without events of its own.
-private static final int QUIET_PAUSE_FACTOR = 99;
+    /// Nothing waits for the search of a group without events of its own.
+    private static final int QUIET_PAUSE_FACTOR = 99;
 
     /// Quiet groups move only this soon after an append, so that an idle cluster writes nothing
     /// (G10).
@@ -35,12 +34,12 @@ private static final int QUIET_PAUSE_FACTOR = 99;
     private final SequencedSet<GroupLag> awaited = new LinkedHashSet<>();
 
     private final SequencedSet<GroupLag> due = new LinkedHashSet<>();
-private final SequencedSet<GroupLag> quiet = new LinkedHashSet<>();
+    private final SequencedSet<GroupLag> quiet = new LinkedHashSet<>();
 
     private boolean isSearchingAwaited;
     private boolean isSearchingDue;
     private boolean isMoving;
-private long quietAtNanos = System.nanoTime();
+    private long quietAtNanos = System.nanoTime();
 
     /// @param turns runs a task in the leader's next turn, unless its term has ended
     LagMonitor(LeaderDependencies node, Executor turns) {
@@ -67,7 +66,7 @@ private long quietAtNanos = System.nanoTime();
             lag.close();
             awaited.remove(lag);
             due.remove(lag);
-quiet.remove(lag);
+            quiet.remove(lag);
         }
     }
 
@@ -77,11 +76,17 @@ quiet.remove(lag);
     }
 
     void onTimer(long nowNanos, boolean takesSamples) {
-        
+
         for (GroupLag lag : lags.values()) {
-            if (takesSamples) { lag.sample(nowNanos); }
+            if (takesSamples) {
+                lag.sample(nowNanos);
+            }
             if (lag.isSearchDue(nowNanos)) {
-                due.add(lag); quiet.remove(lag); } else if (lag.isQuiet(nowNanos)) { quiet.add(lag); }
+                due.add(lag);
+                quiet.remove(lag);
+            } else if (lag.isQuiet(nowNanos)) {
+                quiet.add(lag);
+            }
         }
     }
 
@@ -104,10 +109,14 @@ quiet.remove(lag);
                     });
         }
         long now = System.nanoTime();
-boolean isQuiet = due.isEmpty() && !quiet.isEmpty() && now - quietAtNanos >= 0 && node.watcher().hasClientEventsSince(now - ACTIVE_NANOS);
-if (!isSearchingDue && (isQuiet || !due.isEmpty())) {
-isSearchingDue = true;
-GroupLag lag = (isQuiet ? quiet : due).removeFirst();
+        boolean isQuiet =
+                due.isEmpty()
+                        && !quiet.isEmpty()
+                        && now - quietAtNanos >= 0
+                        && node.watcher().hasClientEventsSince(now - ACTIVE_NANOS);
+        if (!isSearchingDue && (isQuiet || !due.isEmpty())) {
+            isSearchingDue = true;
+            GroupLag lag = (isQuiet ? quiet : due).removeFirst();
             lag.onSearchBegun(System.nanoTime());
             search(
                     lag,
@@ -115,7 +124,10 @@ GroupLag lag = (isQuiet ? quiet : due).removeFirst();
                     (found, searched) -> {
                         lag.onSearched(found, searched.rewinds());
                         move(lag, found, searched, isQuiet);
-if (isQuiet) { quietAtNanos = System.nanoTime() + QUIET_PAUSE_FACTOR * found.workNanos(); }
+                        if (isQuiet) {
+                            quietAtNanos =
+                                    System.nanoTime() + QUIET_PAUSE_FACTOR * found.workNanos();
+                        }
                         node.timer()
                                 .schedule(
                                         Duration.ofNanos(PAUSE_FACTOR * found.workNanos()),

@@ -131,7 +131,9 @@ public final class LeaderLoop {
         guarded(() -> {
             if (term != null) {
                 boolean isSecond = isTick && ticks++ % TICKS_PER_SECOND == 0;
-if (isTick) { term.onTimer(isSecond); }
+                if (isTick) {
+                    term.onTimer(isSecond);
+                }
                 term.endTurn();
                 if (isSecond) {
                     statuses = term.statuses();

@@ -92,7 +92,7 @@ final class LeaderTerm implements GroupLeader.Host {
     }
 
     /// @param isSecond whether a second has passed since this was last true
-void onTimer(boolean isSecond) {
+    void onTimer(boolean isSecond) {
         long now = System.nanoTime();
         leader.onTimer(now);
         lags.onTimer(now, isSecond);

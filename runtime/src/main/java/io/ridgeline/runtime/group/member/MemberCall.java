@@ -33,14 +33,12 @@ import org.jspecify.annotations.Nullable;
 /// end.
 final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements MemberSession.Call {
     /// Longer pauses end at a multiple of this time, so that idle members are served together.
-private static final long GRID_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long GRID_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final int MESSAGES_AHEAD = 16;
 
     /// A client that has this much to read may not send further answers, which would bring it more.
     private static final long UNREAD_BYTES_MAX = 8 << 20;
-
-    
 
     private final ServerCall<ConsumeRequest, EncodedMessage> call;
     private final MemberDependencies node;
@@ -53,8 +51,8 @@ private static final long GRID_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private final AtomicInteger work = new AtomicInteger();
     private final long startedNanos = System.nanoTime();
     private volatile Executor executor;
-private volatile long heardAtNanos = startedNanos;
-private final AtomicInteger messagesToRequest = new AtomicInteger(MESSAGES_AHEAD);
+    private volatile long heardAtNanos = startedNanos;
+    private final AtomicInteger messagesToRequest = new AtomicInteger(MESSAGES_AHEAD);
 
     // Used by the thread that holds the work.
     private @Nullable MemberSession session;
@@ -62,9 +60,9 @@ private final AtomicInteger messagesToRequest = new AtomicInteger(MESSAGES_AHEAD
     private boolean hasHeaders;
     private boolean isClosed;
     private boolean isDone;
-    
+
     private long unreadBytes;
-    
+
     private long timerAtNanos = startedNanos;
 
     MemberCall(
@@ -86,11 +84,13 @@ private final AtomicInteger messagesToRequest = new AtomicInteger(MESSAGES_AHEAD
     @Override
     public void onMessage(ConsumeRequest message) {
         heardAtNanos = System.nanoTime();
-int taken = messagesToRequest.incrementAndGet();
-if (message.getMessageCase() == ConsumeRequest.MessageCase.MESSAGE_NOT_SET && taken < MESSAGES_AHEAD / 2) {
-// A heartbeat can wait for the next step.
-return; }
-submit(() -> {
+        int taken = messagesToRequest.incrementAndGet();
+        if (message.getMessageCase() == ConsumeRequest.MessageCase.MESSAGE_NOT_SET
+                && taken < MESSAGES_AHEAD / 2) {
+            // A heartbeat can wait for the next step.
+            return;
+        }
+        submit(() -> {
             if (isClosed) {
                 return;
             }
@@ -118,7 +118,7 @@ submit(() -> {
                                         close(UnaryResponses.refusal(failure));
                                     } else if (!isClosed) {
                                         heardAtNanos = System.nanoTime();
-String name =
+                                        String name =
                                                 join.getMember().isEmpty()
                                                         ? access.address()
                                                         : join.getMember();
@@ -218,7 +218,7 @@ String name =
         if (session != null) {
             Dispatcher dispatcher = session.dispatcher();
             dispatcher.onHeartbeat(heardAtNanos);
-if (isClosed) {
+            if (isClosed) {
                 dispatcher.leave();
             } else if (hasEvents.getAndSet(false)) {
                 dispatcher.onEvents();
@@ -230,11 +230,18 @@ if (isClosed) {
             finish();
             return false;
         }
-        
-        if (!isClosed && messagesToRequest.get() >= MESSAGES_AHEAD / 2 && (unreadBytes < UNREAD_BYTES_MAX || call.isReady())) {
-call.request(messagesToRequest.getAndSet(0)); }
-long next = now + nanosUntilStep;
-wakeAt(nanosUntilStep > 2 * GRID_NANOS ? Math.ceilDiv(next, GRID_NANOS) * GRID_NANOS : next, now);
+
+        if (!isClosed
+                && messagesToRequest.get() >= MESSAGES_AHEAD / 2
+                && (unreadBytes < UNREAD_BYTES_MAX || call.isReady())) {
+            call.request(messagesToRequest.getAndSet(0));
+        }
+        long next = now + nanosUntilStep;
+        wakeAt(
+                nanosUntilStep > 2 * GRID_NANOS
+                        ? Math.ceilDiv(next, GRID_NANOS) * GRID_NANOS
+                        : next,
+                now);
         return hasMore;
     }
 
@@ -278,8 +285,6 @@ wakeAt(nanosUntilStep > 2 * GRID_NANOS ? Math.ceilDiv(next, GRID_NANOS) * GRID_N
         }
         call.sendMessage(message);
         unreadBytes = call.isReady() ? 0 : unreadBytes + message.length();
-
-        
     }
 
     @Override

@@ -108,7 +108,7 @@ final class MemberSession implements Dispatcher.Host {
 
     /// @throws RefusedException if the message is invalid
     void onMessage(ConsumeRequest message, long nowNanos) {
-        
+
         switch (message.getMessageCase()) {
             case JOIN -> throw RefusedException.invalid("join", "must be the first message only");
             case ACK -> {
