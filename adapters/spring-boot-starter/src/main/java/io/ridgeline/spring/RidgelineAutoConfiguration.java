@@ -1,19 +1,22 @@
 package io.ridgeline.spring;
 
 import io.ridgeline.adapter.ClientSettings;
+import io.ridgeline.adapter.GroupMembers;
 import io.ridgeline.adapter.local.LocalRidgeline;
 import io.ridgeline.client.RidgelineClient;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 
-/// Provides a [RidgelineClient], unless the application has its own. With
-/// `ridgeline.local.enabled`, it also starts a node, which ends with the application context.
+/// Provides a [RidgelineClient], unless the application has its own, and runs the handlers of
+/// consumer groups. With `ridgeline.local.enabled`, it also starts a node, which ends with the
+/// application context.
 @AutoConfiguration
 @EnableConfigurationProperties(RidgelineProperties.class)
 public final class RidgelineAutoConfiguration {
@@ -54,6 +57,17 @@ public final class RidgelineAutoConfiguration {
                         .toBuilder();
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         return builder.build();
+    }
+
+    @Bean
+    GroupMembers ridgelineGroupMembers() {
+        return new GroupMembers();
+    }
+
+    @Bean
+    GroupLifecycle ridgelineGroupLifecycle(
+            ConfigurableListableBeanFactory beans, GroupMembers members) {
+        return new GroupLifecycle(beans, members);
     }
 
     private record ConfiguredDetails(RidgelineProperties properties)

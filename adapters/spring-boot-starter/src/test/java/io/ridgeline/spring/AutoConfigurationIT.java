@@ -4,13 +4,25 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.adapter.group.ConsumerGroup;
 import io.ridgeline.adapter.local.LocalRidgeline;
+import io.ridgeline.client.Delivery;
+import io.ridgeline.client.EventData;
+import io.ridgeline.client.Position;
+import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +32,11 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
+// Spring calls the handlers by reflection.
+@SuppressWarnings({"UnusedMethod", "UnusedVariable"})
 class AutoConfigurationIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
     private final ApplicationContextRunner runner =
             new ApplicationContextRunner()
                     .withConfiguration(
@@ -88,6 +104,172 @@ class AutoConfigurationIT {
                     .run(context -> assertThat(status(context)).isEqualTo(Status.UP));
             encrypted.run(context -> assertThat(status(context)).isEqualTo(Status.DOWN));
         }
+    }
+
+    @Test
+    void aMemberWithoutItsClusterIsDown() throws IOException {
+        try (Socket absent = new Socket()) {
+            connectedTo(absent)
+                    .withPropertyValues("ridgeline.timeout=200ms")
+                    .withBean(
+                            RidgelineClientCustomizer.class,
+                            () -> RidgelineClient.Builder::failFast)
+                    .withBean(Projection.class)
+                    .run(context ->
+                            assertThat(detail(context, "group.books"))
+                                    .startsWith("not connected: "));
+        }
+    }
+
+    @Test
+    void aWrongHandlerIsNamedAtTheStart() throws IOException {
+        Map<Object, String> problems =
+                Map.of(
+                        new Object() {
+                                    @ConsumerGroup(name = "g")
+                                    void on(String event) {}
+                                },
+                                "on takes [java.lang.String], expected a RecordedEvent",
+                        new Object() {
+                                    @ConsumerGroup(name = "g")
+                                    void on(List<String> events) {}
+                                },
+                                "on takes [java.util.List<java.lang.String>]",
+                        new Object() {
+                                    @ConsumerGroup(name = "g")
+                                    void on() {}
+                                },
+                                "on takes []",
+                        new Object() {
+                                    @ConsumerGroup(name = "g")
+                                    boolean on(RecordedEvent event) {
+                                        return true;
+                                    }
+                                },
+                                "on returns boolean, expected void",
+                        new Object() {
+                                    @ConsumerGroup(name = "g")
+                                    private void on(RecordedEvent event) {}
+                                },
+                                "on must be neither private nor static",
+                        new Object() {
+                                    @ConsumerGroup(name = "g", concurrency = 2)
+                                    void on(RecordedEvent event) {}
+                                },
+                                "needs the mode SHARED",
+                        new Object() {
+                                    @ConsumerGroup(name = "g")
+                                    void one(RecordedEvent event) {}
+
+                                    @ConsumerGroup(name = "g")
+                                    void other(RecordedEvent event) {}
+                                },
+                                "give each handler a group of its own");
+        try (Socket absent = new Socket()) {
+            ApplicationContextRunner application = connectedTo(absent);
+            problems.forEach((bean, problem) ->
+                    application
+                            .withBean("handler", Object.class, () -> bean)
+                            .run(context ->
+                                    assertThat(context)
+                                            .getFailure()
+                                            .hasMessageContaining(problem)));
+        }
+    }
+
+    @Test
+    void annotatedMethodsAreMembersWhileTheApplicationRuns() {
+        try (LocalRidgeline node = LocalRidgeline.builder().start();
+                RidgelineClient client = RidgelineClient.connect(node.servers())) {
+            ApplicationContextRunner connected =
+                    runner.withPropertyValues("ridgeline.servers=" + node.servers());
+            append(client, "book-1", "Lent", "old");
+            connected
+                    .withBean(Projection.class)
+                    .withBean(Reminders.class)
+                    .run(context -> {
+                        await().until(() -> status(context).equals(Status.UP));
+                        append(client, "book-1", "Lent", "new");
+                        append(client, "book-1", "Returned", "other type");
+                        append(client, "book-2", "Lent", "other key");
+                        append(client, "member-1", "Lent", "other prefix");
+                        client.group("books").await(Position.START, PATIENCE);
+                        client.group("reminders").await(Position.START, PATIENCE);
+
+                        assertThat(context.getBean(Projection.class).seen)
+                                .containsExactly("old", "new", "other key");
+                        assertThat(context.getBean(Reminders.class).seen)
+                                .containsExactly("new, attempt 2", "other type, attempt 2");
+                        assertThat(detail(context, "group.books"))
+                                .isEqualTo("connected, with 100% of the streams");
+
+                        client.groups().delete("reminders", false);
+                        await().until(() ->
+                                detail(context, "group.reminders").startsWith("ended: "));
+                        assertThat(status(context)).isEqualTo(Status.DOWN);
+                    });
+            await().until(() -> client.groups().status("books").members().isEmpty());
+
+            Object changed =
+                    new Object() {
+                        @ConsumerGroup(name = "books")
+                        void on(RecordedEvent event) {}
+                    };
+            connected
+                    .withBean("handler", Object.class, () -> changed)
+                    .run(context ->
+                            assertThat(context)
+                                    .getFailure()
+                                    .hasStackTraceContaining("on cannot join group books"));
+        }
+    }
+
+    static final class Projection {
+        final List<String> seen = new CopyOnWriteArrayList<>();
+
+        @ConsumerGroup(name = "books", streamPrefixes = "book-", types = "Lent")
+        void on(List<RecordedEvent> events) {
+            events.forEach(event -> seen.add(event.dataText()));
+        }
+    }
+
+    static final class Reminders {
+        final List<String> seen = new CopyOnWriteArrayList<>();
+
+        @ConsumerGroup(
+                name = "reminders",
+                mode = ConsumerGroup.Mode.SHARED,
+                key = "book-1",
+                start = ConsumerGroup.Start.END,
+                concurrency = 2,
+                attempts = 2)
+        void on(RecordedEvent event, Delivery delivery) throws IOException {
+            if (delivery.attempt() == 1) {
+                throw new IOException("the mail server is down");
+            }
+            seen.add(event.dataText() + ", attempt " + delivery.attempt());
+        }
+    }
+
+    /// Reserves a port on which nothing listens.
+    private ApplicationContextRunner connectedTo(Socket absent) throws IOException {
+        absent.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        return runner.withPropertyValues("ridgeline.servers=localhost:" + absent.getLocalPort());
+    }
+
+    private static void append(RidgelineClient client, String stream, String type, String text) {
+        client.append(stream).event(EventData.of(type, "text/plain", text.getBytes(UTF_8))).send();
+    }
+
+    private static String detail(ApplicationContext context, String key) {
+        return String.valueOf(
+                requireNonNull(context.getBean(HealthIndicator.class).health())
+                        .getDetails()
+                        .get(key));
+    }
+
+    private static ConditionFactory await() {
+        return Awaitility.await().atMost(PATIENCE);
     }
 
     private static Status status(ApplicationContext context) {

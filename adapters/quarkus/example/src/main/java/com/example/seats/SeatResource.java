@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
+import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.VersionConflictException;
@@ -13,6 +14,7 @@ import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Response;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -54,6 +56,17 @@ public class SeatResource {
     public String reservations(@PathParam("show") String show) {
         return client.key("show-" + show).read(Query.ofTypes("SeatReserved")).events().stream()
                 .map(event -> event.stream() + " " + event.dataText() + "\n")
+                .collect(Collectors.joining());
+    }
+
+    /// Lists the tickets, once those of all earlier reservations are issued.
+    @GET
+    @Path("tickets")
+    public String tickets(@PathParam("show") String show) {
+        client.group("tickets").await(Position.START, Duration.ofSeconds(30));
+        return client.key("show-" + show).read(Query.ofTypes("TicketIssued")).events().stream()
+                .map(event -> event.stream() + " " + event.dataText() + "\n")
+                .sorted()
                 .collect(Collectors.joining());
     }
 }

@@ -29,10 +29,20 @@ class SeatsIT {
     }
 
     @Test
-    void readinessIncludesTheStore() throws Exception {
+    void eachReservedSeatGetsATicket() throws Exception {
+        send("PUT", "/shows/faust/seats/b1,b2", "carol");
+        assertThat(send("GET", "/shows/faust/seats/tickets", "").body())
+                .isEqualTo("ticket-seat-b1 carol\nticket-seat-b2 carol\n");
+    }
+
+    @Test
+    void readinessIncludesTheStoreAndTheGroups() throws Exception {
+        // The member has joined once it has handled an event.
+        send("PUT", "/shows/lear/seats/c1", "dave");
+        send("GET", "/shows/lear/seats/tickets", "");
         HttpResponse<String> health = send("GET", "/q/health/ready", "");
         assertThat(health.statusCode()).isEqualTo(200);
-        assertThat(health.body()).contains("\"Ridgeline\"");
+        assertThat(health.body()).contains("\"Ridgeline\"", "\"group.tickets\"", "connected");
     }
 
     private HttpResponse<String> send(String method, String path, String body) throws Exception {

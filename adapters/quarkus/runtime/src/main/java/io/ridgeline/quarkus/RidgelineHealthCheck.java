@@ -8,19 +8,22 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Readiness;
 
-/// The readiness check `Ridgeline`, which is up while a node answers and is ready.
+/// The readiness check `Ridgeline`, which is up while a node answers and is ready, and all members
+/// of consumer groups are connected.
 @Readiness
 @Singleton
 public final class RidgelineHealthCheck implements HealthCheck {
     private final RidgelineClient client;
+    private final GroupLifecycle groups;
 
-    RidgelineHealthCheck(RidgelineClient client) {
+    RidgelineHealthCheck(RidgelineClient client, GroupLifecycle groups) {
+        this.groups = groups;
         this.client = client;
     }
 
     @Override
     public HealthCheckResponse call() {
-        HealthReport report = HealthReport.of(client);
+        HealthReport report = groups.addTo(HealthReport.of(client));
         HealthCheckResponseBuilder response =
                 HealthCheckResponse.named("Ridgeline").status(report.up());
         report.details().forEach(response::withData);

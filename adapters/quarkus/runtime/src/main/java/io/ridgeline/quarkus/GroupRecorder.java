@@ -1,0 +1,14 @@
+package io.ridgeline.quarkus;
+
+import io.quarkus.runtime.annotations.Recorder;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/// Carries the [GroupBeans] from the build to the application. Not for applications.
+@Recorder
+public class GroupRecorder {
+    /// {@return the supplier of the bean}
+    public Supplier<GroupBeans> beans(Map<String, Class<?>> classes) {
+        return () -> new GroupBeans(classes);
+    }
+}

@@ -1,0 +1,164 @@
+package io.ridgeline.adapter;
+
+import io.ridgeline.adapter.group.ConsumerGroup;
+import io.ridgeline.client.Delivery;
+import io.ridgeline.client.Group;
+import io.ridgeline.client.GroupMember;
+import io.ridgeline.client.GroupStart;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// A valid method with [ConsumerGroup].
+public final class GroupMethod {
+    private static final int CONCURRENCY_MAX = 256;
+    private static final int ATTEMPTS_MAX = 1_000_000;
+
+    /// Calls a handler in the way of its framework.
+    public interface Invoker {
+        void invoke(Object[] arguments) throws Exception;
+    }
+
+    private final Method method;
+    private final ConsumerGroup group;
+
+    /// @throws IllegalArgumentException if the signature or the annotation is wrong
+    public GroupMethod(Method method, ConsumerGroup group) {
+        this.method = method;
+        this.group = group;
+        Type[] parameters = method.getGenericParameterTypes();
+        require(
+                (parameters.length == 1
+                                || (parameters.length == 2 && parameters[1].equals(Delivery.class)))
+                        && (parameters[0].equals(RecordedEvent.class)
+                                || isListOfEvents(parameters[0])),
+                "takes "
+                        + Arrays.stream(parameters).map(Type::getTypeName).toList()
+                        + ", expected a RecordedEvent or a List<RecordedEvent>, and optionally a Delivery");
+        require(
+                method.getReturnType() == void.class,
+                "returns "
+                        + method.getReturnType().getName()
+                        + ", expected void: an event counts as handled when the method returns");
+        require(
+                !Modifier.isPrivate(method.getModifiers())
+                        && !Modifier.isStatic(method.getModifiers()),
+                "must be neither private nor static");
+        require(!group.name().isBlank(), "needs the name of a group");
+        require(
+                group.concurrency() >= 1 && group.concurrency() <= CONCURRENCY_MAX,
+                "has concurrency %d, expected 1 to %d"
+                        .formatted(group.concurrency(), CONCURRENCY_MAX));
+        require(
+                group.concurrency() == 1 || group.mode() == ConsumerGroup.Mode.SHARED,
+                "has concurrency %d, which needs the mode SHARED".formatted(group.concurrency()));
+        require(
+                group.attempts() >= 0 && group.attempts() <= ATTEMPTS_MAX,
+                "has %d attempts, expected 1 to %d".formatted(group.attempts(), ATTEMPTS_MAX));
+    }
+
+    private static boolean isListOfEvents(Type type) {
+        return type instanceof ParameterizedType list
+                && list.getRawType().equals(List.class)
+                && list.getActualTypeArguments()[0].equals(RecordedEvent.class);
+    }
+
+    private void require(boolean holds, String problem) {
+        if (!holds) {
+            throw new IllegalArgumentException(this + " " + problem);
+        }
+    }
+
+    /// Checks the methods of an application. Two members of one group would each get only a part of
+    /// its events.
+    ///
+    /// @throws IllegalArgumentException if two of them name the same group
+    public static void requireDistinctGroups(Collection<GroupMethod> methods) {
+        Map<String, GroupMethod> byGroup = new HashMap<>();
+        for (GroupMethod each : methods) {
+            GroupMethod other = byGroup.put(each.groupName(), each);
+            each.require(
+                    other == null,
+                    "names group %s, as %s does; give each handler a group of its own"
+                            .formatted(each.groupName(), other));
+        }
+    }
+
+    String groupName() {
+        return group.name();
+    }
+
+    /// {@return an invoker that throws the exceptions of the handler itself}
+    ///
+    /// @param invocable the method as the bean has it, which may be a proxy
+    public static Invoker invoker(Object bean, Method invocable) {
+        invocable.setAccessible(true);
+        return arguments -> {
+            try {
+                invocable.invoke(bean, arguments);
+            } catch (InvocationTargetException e) {
+                if (e.getCause() instanceof Error error) {
+                    throw error;
+                }
+                throw e.getCause() instanceof Exception cause ? cause : e;
+            }
+        };
+    }
+
+    GroupMember start(RidgelineClient client, Invoker invoker) {
+        Group builder =
+                client.group(group.name())
+                        .concurrency(group.concurrency())
+                        .from(
+                                group.start() == ConsumerGroup.Start.END
+                                        ? GroupStart.END
+                                        : GroupStart.START);
+        if (group.mode() == ConsumerGroup.Mode.SHARED) {
+            builder.shared();
+        } else {
+            builder.exclusive();
+        }
+        Arrays.stream(group.streamPrefixes()).forEach(builder::streamPrefix);
+        Arrays.stream(group.types()).forEach(builder::type);
+        if (!group.key().isEmpty()) {
+            builder.source(Source.key(group.key()));
+        }
+        if (group.attempts() > 0) {
+            builder.attempts(group.attempts());
+        }
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        return method.getParameterTypes()[0] == List.class
+                ? builder.startBatches(
+                        (events, delivery) -> call(invoker, loader, events, delivery))
+                : builder.start((event, delivery) -> call(invoker, loader, event, delivery));
+    }
+
+    private void call(Invoker invoker, ClassLoader loader, Object events, Delivery delivery)
+            throws Exception {
+        // Frameworks find the application through this loader, and the thread belongs to the
+        // member.
+        Thread.currentThread().setContextClassLoader(loader);
+        invoker.invoke(
+                method.getParameterCount() == 1
+                        ? new Object[] {events}
+                        : new Object[] {events, delivery});
+    }
+
+    @Override
+    public String toString() {
+        return "@ConsumerGroup method "
+                + method.getDeclaringClass().getName()
+                + "."
+                + method.getName();
+    }
+}
