@@ -542,6 +542,18 @@ class GroupsIT {
     }
 
     @Test
+    void aNodeThatStopsStoresTheProgressFirst() {
+        try (GroupMember _ = record(client.group("restart").streamPrefix("restart-"))) {
+            client.group("restart").await(append("restart-a"), PATIENCE);
+            assertThat(node.terminate().exit()).isZero();
+            node = LAUNCHER.start();
+            client.group("restart").await(append("restart-a"), PATIENCE);
+        }
+
+        assertThat(seen).containsExactly("restart-a@0", "restart-a@1");
+    }
+
+    @Test
     void aRestoreHasTheGroupAsItWasAtThatTime() {
         Instant between;
         try (GroupMember _ = record(client.group("restored").streamPrefix("restored-"))) {

@@ -24,6 +24,7 @@ import io.ridgeline.api.v1.Trim;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
 import io.ridgeline.it.events.GrpcError;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.process.Cli;
@@ -85,7 +86,6 @@ class OrderIT {
                 streamsAreReadAndFollowedAnywhere(cluster);
                 new Cli(folder, cluster.node(1).port()).lines("partition", "split", "0", "--wait");
                 extendChain(cluster, 30);
-                membersJoinAnywhere(cluster);
                 for (Iterator<SubscribeFrame> frames : live) {
                     assertThat(take(frames, chain.size()))
                             .extracting(RecordedEvent::getOrdinal)
@@ -94,6 +94,7 @@ class OrderIT {
                 replaysAgree(cluster);
                 aPartitionWithoutAQuorumStopsOnlyOrderedReaders(cluster, live.getFirst());
                 trimsHideEventsAnywhere(cluster);
+                membersJoinAnywhere(cluster);
             });
         }
     }
@@ -108,7 +109,12 @@ class OrderIT {
                                     .start(event -> handled.add(event.ordinal()))) {
                 extendChain(cluster, 3);
                 client.group("at-" + node.port()).await(Position.START, PATIENCE);
-                assertThat(handled).isEqualTo(chain);
+                assertThat(handled)
+                        .endsWith(chain.getLast())
+                        .isEqualTo(
+                                client.read(Source.all()).ordered().stream()
+                                        .map(event -> event.ordinal())
+                                        .toList());
                 assertThat(client.groups().status("at-" + node.port()).members().getFirst().node())
                         .isEqualTo(node.ready().get("node").asText());
             }

@@ -32,7 +32,7 @@ final class GroupsTable {
     private static final int MEMBERS_PER_CLIENT = 50;
     private static final int BACKLOG = 1_000_000;
     private static final int EVENTS_PER_APPEND = 500;
-private static final GroupMember.Listener QUIET = new GroupMember.Listener() {};
+    private static final GroupMember.Listener QUIET = new GroupMember.Listener() {};
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     /// Longer than the 30 seconds after which a group passes the events of others.
@@ -64,8 +64,7 @@ private static final GroupMember.Listener QUIET = new GroupMember.Listener() {};
             measurePause(cluster, client, "STOP", "frozen", "10 s");
             measureBacklog(cluster, client);
         }
-        measureCheckpoints();
-compareIdleGroups();
+        compareIdleGroups();
         return rows.toString();
     }
 
@@ -280,7 +279,9 @@ compareIdleGroups();
                     clients.add(with.connect());
                 }
                 Group group = clients.getLast().group(newName()).shared();
-                (i % 2 == 0 ? group.streamPrefix("none" + i + "-") : group.type("None" + i)).listener(QUIET).start(_ -> {});
+                (i % 2 == 0 ? group.streamPrefix("none" + i + "-") : group.type("None" + i))
+                        .listener(QUIET)
+                        .start(_ -> {});
             }
             Turns.Side[] sides = {_ -> load.append(64, turn), _ -> plainLoad.append(64, turn)};
             Turns.take("warm-up", TURNS, sides);

@@ -115,7 +115,8 @@ public final class GroupService {
         leader.loop().start();
     }
 
-    /// Ends the calls of all members.
+    /// Ends the calls of all members, and waits a moment until the leader has stored their
+    /// progress.
     public void stop() {
         members.stop();
     }

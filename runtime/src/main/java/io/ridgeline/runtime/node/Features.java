@@ -112,10 +112,12 @@ public record Features(
 
     /// Refuses new requests, and ends subscriptions and all work in the background.
     void stop() {
+        // First, so that the progress of the members is still stored.
+        groups.stop();
         context.markStopping();
         scrubber.stop();
         backups.stop();
-        groups.stop();
+
         context.threads().stopTimers();
         users.close();
         reads.stop();

@@ -43,7 +43,7 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
     private final ServerCall<ConsumeRequest, EncodedMessage> call;
     private final MemberDependencies node;
     private final long sessionId;
-    private final Runnable onDone;
+    private final CompletableFuture<Boolean> done = new CompletableFuture<>();
     private final CallAccess access = CallAccess.current();
     private final @Nullable TrackedCall tracked = TrackedCall.current();
     private final Queue<Runnable> inputs = new ConcurrentLinkedQueue<>();
@@ -59,7 +59,6 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
     private boolean hasJoin;
     private boolean hasHeaders;
     private boolean isClosed;
-    private boolean isDone;
 
     private long unreadBytes;
 
@@ -68,13 +67,17 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
     MemberCall(
             ServerCall<ConsumeRequest, EncodedMessage> call,
             MemberDependencies node,
-            long sessionId,
-            Runnable onDone) {
+            long sessionId) {
         this.call = call;
         this.node = node;
         this.sessionId = sessionId;
-        this.onDone = onDone;
+
         executor = node.reads().scope().executor();
+    }
+
+    /// {@return a future that completes once the call has ended, and its member has left}
+    CompletableFuture<?> done() {
+        return done;
     }
 
     void start() {
@@ -148,6 +151,12 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
         submit(() -> isClosed = true);
     }
 
+    /// An interceptor can close the call, too.
+    @Override
+    public void onComplete() {
+        onCancel();
+    }
+
     @Override
     public void onReady() {
         submit(() -> unreadBytes = 0);
@@ -196,7 +205,7 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
         int seen = work.get();
         boolean hasMore = false;
         try {
-            hasMore = !isDone && step();
+            hasMore = !done.isDone() && step();
         } catch (RuntimeException e) {
             // The state of the dispatcher is unknown, so its progress is not reported.
             close(ReadFailures.report(e));
@@ -265,13 +274,13 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
     }
 
     private void finish() {
-        isDone = true;
+
         if (session != null) {
             session.dispatcher().leave();
             session.holdMemory(0);
             session = null;
         }
-        onDone.run();
+        done.complete(true);
     }
 
     @Override
@@ -281,9 +290,9 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
         }
         if (!hasHeaders) {
             hasHeaders = true;
-            call.sendHeaders(new Metadata());
+            unlessClosedElsewhere(() -> call.sendHeaders(new Metadata()));
         }
-        call.sendMessage(message);
+        unlessClosedElsewhere(() -> call.sendMessage(message));
         unreadBytes = call.isReady() ? 0 : unreadBytes + message.length();
     }
 
@@ -301,8 +310,17 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
             // A frozen client must not keep the memory of its batches.
             tracked.reset();
         } else {
-            call.close(status, trailers);
+            unlessClosedElsewhere(() -> call.close(status, trailers));
         }
         wake();
+    }
+
+    /// gRPC throws if a call was refused for a malformed or oversized message a moment ago.
+    private void unlessClosedElsewhere(Runnable action) {
+        try {
+            action.run();
+        } catch (IllegalStateException _) {
+            isClosed = true;
+        }
     }
 }

@@ -9,18 +9,25 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import java.security.SecureRandom;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /// The members that are connected to this node. Thread-safe.
 public final class Members {
+    private static final long LEAVE_MILLIS = 1_000;
+
     private final Map<Long, MemberCall> bySession = new ConcurrentHashMap<>();
     private final SecureRandom random = new SecureRandom();
+    private volatile boolean isStopping;
 
     /// {@return the listener for a `Consume` call}
     public ServerCall.Listener<ConsumeRequest> consume(
             ServerCall<ConsumeRequest, EncodedMessage> call, MemberDependencies node) {
         int membersMax = node.reads().settings().subscriptionsMax();
-        node.context().requireNotStopping();
+        if (isStopping) {
+            throw new RefusedException(Refusal.stopping());
+        }
         if (bySession.size() >= membersMax) {
             throw RefusedException.of(
                     ErrorCode.OVERLOADED,
@@ -28,9 +35,13 @@ public final class Members {
                             .formatted(membersMax));
         }
         long session = random.nextLong() | 1;
-        MemberCall member = new MemberCall(call, node, session, () -> bySession.remove(session));
+        MemberCall member = new MemberCall(call, node, session);
         bySession.put(session, member);
+        CompletableFuture<?> _ = member.done().thenRun(() -> bySession.remove(session));
         member.start();
+        if (isStopping) {
+            member.end(Refusal.stopping());
+        }
         return member;
     }
 
@@ -42,8 +53,15 @@ public final class Members {
         }
     }
 
-    /// Ends all calls, because the node is stopping.
+    /// Ends all calls, because the node is stopping. Blocks for a moment, until the leader knows.
     public void stop() {
+        isStopping = true;
         bySession.values().forEach(member -> member.end(Refusal.stopping()));
+        CompletableFuture.allOf(
+                        bySession.values().stream()
+                                .map(MemberCall::done)
+                                .toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, LEAVE_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
     }
 }
