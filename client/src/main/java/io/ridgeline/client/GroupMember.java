@@ -9,7 +9,7 @@ import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.FeedFactory;
 import io.ridgeline.client.internal.GroupCall;
-import io.ridgeline.client.internal.Membership;
+import io.ridgeline.client.internal.GroupConnector;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +44,7 @@ public final class GroupMember implements AutoCloseable {
     private final GroupBatches batches;
     private final GroupHandler.@Nullable StoredPosition position;
     private final Listener listener;
-    private final Membership membership;
+    private final GroupConnector connector;
     private final ExecutorService handlers;
     private final Set<Thread> handlerThreads = ConcurrentHashMap.newKeySet();
 
@@ -70,7 +70,7 @@ public final class GroupMember implements AutoCloseable {
         this.batches = batches;
         this.position = position;
         this.listener = listener == null ? new Logging(group) : listener;
-        membership = new Membership(feeds, join, new Messages());
+        connector = new GroupConnector(feeds, join, new Messages());
         handlers =
                 Executors.newFixedThreadPool(
                         join.getBatches(),
@@ -101,7 +101,7 @@ public final class GroupMember implements AutoCloseable {
     private void run() {
         Throwable failure = null;
         try {
-            membership.run();
+            connector.run();
         } catch (FailureException e) {
             failure = RidgelineException.of(e.failure());
         } catch (Throwable e) {
@@ -170,7 +170,7 @@ public final class GroupMember implements AutoCloseable {
     private void leave() {
         try {
             awaitHandlers();
-            membership.leave();
+            connector.leave();
         } catch (InterruptedException e) {
             thread(this::leave, "-closing").start();
             Thread.currentThread().interrupt();
@@ -263,7 +263,7 @@ public final class GroupMember implements AutoCloseable {
         call.send(answer);
     }
 
-    private final class Messages implements Membership.Member {
+    private final class Messages implements GroupConnector.Member {
         @Override
         public void onMessage(GroupCall call, byte[] message) {
             ProtoReader in = new ProtoReader(message, 0, message.length);
@@ -296,7 +296,7 @@ public final class GroupMember implements AutoCloseable {
 
         private void onNotice(GroupCall call, ConsumeResponse notice) {
             if (notice.hasJoined()) {
-                membership.onJoined(notice.getJoined().getSession());
+                connector.onJoined(notice.getJoined());
             }
             if (notice.hasAssigned()) {
                 share = notice.getAssigned().getShare();

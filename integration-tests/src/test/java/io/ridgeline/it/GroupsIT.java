@@ -349,12 +349,37 @@ class GroupsIT {
                     record(
                             client.group("owning")
                                     .streamPrefix("own-")
+                                    .from(GroupStart.END)
                                     .resumeFrom(_ -> OptionalLong.of(position)))) {
                 until(() -> seen.size() == (position < 0 ? 5 : 2));
             }
         }
 
         assertThat(seen).containsExactly("own-b@0", "own-c@0", "own-a@0", "own-b@0", "own-c@0");
+    }
+
+    @Test
+    void aMemberDoesNotReturnToANewGroupOfTheSameName() {
+        append("renewed-a");
+        Semaphore mayFinish = new Semaphore(0);
+        try (GroupMember member =
+                client.group("renewed")
+                        .streamPrefix("renewed-")
+                        .listener(QUIET)
+                        .start(event -> {
+                            seen.add(name(event));
+                            mayFinish.acquire();
+                        })) {
+            until(() -> !seen.isEmpty());
+            client.groups().delete("renewed", false);
+            client.group("renewed").create();
+            mayFinish.release(Integer.MAX_VALUE);
+
+            assertThat(member.done())
+                    .failsWithin(PATIENCE)
+                    .withThrowableThat()
+                    .withMessageContaining("another one has its name");
+        }
     }
 
     @Test
@@ -426,6 +451,21 @@ class GroupsIT {
                 "it has 64 members",
                 () -> record(client.group("strict")));
         crowd.forEach(GroupMember::close);
+
+        assertThat(new Cli(FOLDER, node.port()).lines("audit", "--limit", "1000"))
+                .anyMatch(record ->
+                        record.toString().contains("strict-")
+                                && record.toString().contains("CreateGroup"));
+        GroupMember positioned =
+                record(
+                        client.group("passing")
+                                .streamPrefix("passing-")
+                                .resumeFrom(_ -> OptionalLong.empty()));
+        client.group("passing").parkedMax(2).create();
+        assertThat(positioned.done())
+                .failsWithin(PATIENCE)
+                .withThrowableThat()
+                .withMessageContaining("stops at a failed event");
 
         client.groups().delete("strict", false);
         assertThat(member.done())

@@ -51,12 +51,16 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -101,8 +105,7 @@ public final class GroupService {
                         places,
                         leader,
                         context.threads().timer("group-members"),
-                        memory,
-                        this::admit);
+                        memory);
     }
 
     /// Adds a partition of clients, before its loop serves it.
@@ -128,39 +131,43 @@ public final class GroupService {
     }
 
     /// {@return the listener for a `Consume` call}
+    ///
+    /// @param onCreated gets the result if the member asks to create its group
     public ServerCall.Listener<ConsumeRequest> consume(
-            ServerCall<ConsumeRequest, EncodedMessage> call) {
+            ServerCall<ConsumeRequest, EncodedMessage> call,
+            BiConsumer<CreateGroupRequest, GroupChange> onCreated) {
+        CallAccess caller = CallAccess.current();
         try {
-            return members.consume(call, forMembers);
+            return members.consume(call, forMembers, join -> admit(join, caller, onCreated));
         } catch (RefusedException e) {
             e.refusal().end(call::close);
             return new ServerCall.Listener<>() {};
         }
     }
 
-    private CompletableFuture<MemberDependencies.Admission> admit(
-            ConsumeRequest.Join join, CallAccess caller) {
+    private CompletableFuture<Members.Admission> admit(
+            ConsumeRequest.Join join,
+            CallAccess caller,
+            BiConsumer<CreateGroupRequest, GroupChange> onCreated) {
         if (join.hasCreate()) {
-            return sendCreate(
-                            join.getCreate().toBuilder().setGroup(join.getGroup()).build(), caller)
-                    .thenApply(answer ->
-                            new MemberDependencies.Admission(
-                                    answer.groupId(), answer.as(GroupChange.parser()).getStatus()));
+            CreateGroupRequest create =
+                    join.getCreate().toBuilder().setGroup(join.getGroup()).build();
+            return sendCreate(create, caller)
+                    .thenApply(answer -> {
+                        GroupChange change = answer.as(GroupChange.parser());
+                        onCreated.accept(create, change);
+                        return new Members.Admission(answer.groupId(), change.getStatus());
+                    });
         }
         return ask(
                         join.getGroup(),
                         caller,
-                        () ->
-                                LeaderRequest.of(
-                                        Kind.GET,
-                                        GetGroupRequest.newBuilder()
-                                                .setGroup(join.getGroup())
-                                                .build(),
-                                        caller.streamPrefixes()),
-                        LEADER_TIMEOUT)
+                        LeaderRequest.of(
+                                Kind.GET,
+                                GetGroupRequest.newBuilder().setGroup(join.getGroup()).build(),
+                                caller.streamPrefixes()))
                 .thenApply(answer ->
-                        new MemberDependencies.Admission(
-                                answer.groupId(), answer.as(GroupStatus.parser())));
+                        new Members.Admission(answer.groupId(), answer.as(GroupStatus.parser())));
     }
 
     public CompletableFuture<GroupChange> create(CreateGroupRequest request, CallAccess caller) {
@@ -183,10 +190,10 @@ public final class GroupService {
                         request.toBuilder().clearStart().build(),
                         caller.streamPrefixes());
         // The start of an existing group may have become invalid, and is ignored.
-        return ask(request.getGroup(), caller, () -> create, LEADER_TIMEOUT)
+        return ask(request.getGroup(), caller, create)
                 .exceptionallyCompose(failure ->
                         UnaryResponses.refusal(failure).code() == ErrorCode.NOT_FOUND
-                                ? ask(
+                                ? lookUpAndAsk(
                                         request.getGroup(),
                                         caller,
                                         () -> create.with(places.origin(request.getStart())),
@@ -232,7 +239,7 @@ public final class GroupService {
                         request.toBuilder().clearPosition().build(),
                         caller.streamPrefixes());
         CompletableFuture<LeaderRequest.Answer> answer =
-                ask(
+                lookUpAndAsk(
                         request.getGroup(),
                         caller,
                         () -> await.with(places.write(request.getPosition())),
@@ -273,7 +280,7 @@ public final class GroupService {
                         Kind.RESET, request.toBuilder().clearStart().build(), operated(caller));
         return lookUp(() -> places.origin(request.getStart()))
                 .thenCompose(origin ->
-                        ask(request.getGroup(), caller, () -> reset.with(origin), LEADER_TIMEOUT)
+                        ask(request.getGroup(), caller, reset.with(origin))
                                 .thenApplyAsync(
                                         answer ->
                                                 withEventsAfter(
@@ -321,21 +328,13 @@ public final class GroupService {
 
     private <R> CompletableFuture<R> query(
             String group, Kind kind, MessageLite request, CallAccess caller, Parser<R> parser) {
-        return ask(
-                        group,
-                        caller,
-                        () -> LeaderRequest.of(kind, request, caller.streamPrefixes()),
-                        LEADER_TIMEOUT)
+        return ask(group, caller, LeaderRequest.of(kind, request, caller.streamPrefixes()))
                 .thenApply(answer -> answer.as(parser));
     }
 
     private <R> CompletableFuture<R> command(
             String group, Kind kind, MessageLite request, CallAccess caller, Parser<R> parser) {
-        return ask(
-                        group,
-                        caller,
-                        () -> LeaderRequest.of(kind, request, operated(caller)),
-                        LEADER_TIMEOUT)
+        return ask(group, caller, LeaderRequest.of(kind, request, operated(caller)))
                 .thenApply(answer -> answer.as(parser));
     }
 
@@ -343,11 +342,35 @@ public final class GroupService {
         return caller.operatesAllStreams() ? List.of() : caller.streamPrefixes();
     }
 
+    private CompletableFuture<LeaderRequest.Answer> ask(
+            String group, CallAccess caller, LeaderRequest request) {
+        return send(group, caller, _ -> CompletableFuture.completedFuture(request), LEADER_TIMEOUT);
+    }
+
+    /// @param request reads the logs, which may block while a partition has no quorum
+    private CompletableFuture<LeaderRequest.Answer> lookUpAndAsk(
+            String group, CallAccess caller, Supplier<LeaderRequest> request, Duration timeout) {
+        return send(
+                group,
+                caller,
+                isAbandoned ->
+                        lookUp(() -> {
+                            if (isAbandoned.getAsBoolean()) {
+                                throw new CancellationException();
+                            }
+                            return request.get();
+                        }),
+                timeout);
+    }
+
     /// {@return the leader's answer} Completing it earlier ends the attempts.
     ///
-    /// @param request may block
-    private CompletableFuture<LeaderRequest.Answer> ask(
-            String group, CallAccess caller, Supplier<LeaderRequest> request, Duration timeout) {
+    /// @param request gets a test for whether the caller has stopped waiting
+    private CompletableFuture<LeaderRequest.Answer> send(
+            String group,
+            CallAccess caller,
+            Function<BooleanSupplier, CompletableFuture<LeaderRequest>> request,
+            Duration timeout) {
         if (!NAME.matcher(group).matches()) {
             throw RefusedException.invalid(
                     "group",
@@ -355,7 +378,7 @@ public final class GroupService {
         }
         CompletableFuture<LeaderRequest.Answer> result = new CompletableFuture<>();
         CompletableFuture<?> _ =
-                lookUp(request)
+                request.apply(result::isDone)
                         .thenCompose(prepared -> leader.ask(prepared, timeout, result::isDone))
                         .whenComplete((answer, failure) -> {
                             if (failure == null) {

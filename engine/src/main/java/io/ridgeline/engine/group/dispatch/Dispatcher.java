@@ -90,6 +90,7 @@ public final class Dispatcher {
     private final Host host;
     private final Report.Session session;
     private final MemberRanges ranges;
+    private final boolean storesPosition;
     private int batchEvents;
     private @Nullable Share share;
     private long term;
@@ -122,6 +123,7 @@ public final class Dispatcher {
         this.session = session;
         ranges = new MemberRanges(host, settings, options);
         batchEvents = options.batchEvents();
+        storesPosition = options.storesPosition();
         leaseEndNanos = nowNanos;
         heardAtNanos = nowNanos;
     }
@@ -195,6 +197,12 @@ public final class Dispatcher {
     private void onLease(Directive.Lease lease) {
         Assignment assignment = lease.assignment();
         if (lease.term() != term || isLeaving) {
+            return;
+        }
+        if (assignment != null && storesPosition && assignment.settings().parkedMax() > 1) {
+            // One position cannot describe a stream that was passed. The member is refused when it
+            // joins again.
+            end(Ending.REMOVED);
             return;
         }
         if (assignment != null && lease.revision() > revision) {

@@ -49,7 +49,15 @@ final class MemberRanges {
         storesPosition = options.storesPosition();
         ranges = new OwnedRange[settings.ranges()];
         queue = new DeliveryQueue(settings.isShared(), options.batches());
-        Dispatcher.Feeds feeds = (after, streams) -> host.open(after, streams, origin);
+        // A member's own position also overrides the start of the group.
+        Dispatcher.Feeds feeds =
+                (after, streams) ->
+                        host.open(
+                                after,
+                                streams,
+                                owned().anyMatch(range -> range.isResumed)
+                                        ? ByteBuffer.allocate(0)
+                                        : origin);
         // A long backlog leaves most of the queue to the other streams.
         backlogs = new Backlogs(queue, feeds, () -> queue.catchUpBytes() < queueBytesMax / 4);
         readers = new RangeReaders(settings, ranges, queue, backlogs, feeds, this::hasRoom);

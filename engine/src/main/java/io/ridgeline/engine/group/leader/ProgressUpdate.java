@@ -3,6 +3,7 @@ package io.ridgeline.engine.group.leader;
 import io.ridgeline.engine.group.ParkedStream;
 import io.ridgeline.engine.group.Report;
 import io.ridgeline.spi.event.StreamKey;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ final class ProgressUpdate {
 
     private int room;
     private boolean isChanged;
+    private boolean hasLostOrigin;
     private boolean isComplete = true;
 
     /// @param room the number of further streams that all groups together may park
@@ -54,7 +56,7 @@ final class ProgressUpdate {
             group.pause(
                     "all groups together have %d parked streams, which is the limit"
                             .formatted(GroupLeader.PARKED_MAX));
-        } else if (isReleased || group.isStopped() != wasStopped) {
+        } else if (isReleased || hasLostOrigin || group.isStopped() != wasStopped) {
             group.revise();
         } else if (isChanged) {
             group.onProgress();
@@ -78,6 +80,8 @@ final class ProgressUpdate {
         }
         if (progress.isResumed() && !range.isResumed) {
             range.isResumed = true;
+            hasLostOrigin = group.origin.hasRemaining();
+            group.origin = ByteBuffer.allocate(0);
             group.rewinds++;
             long passed = group.passed();
             group.replayUntil =

@@ -69,6 +69,49 @@ public final class AuditLog {
         return new AuditedCall<>(request, showsChange, observer);
     }
 
+    /// Records an operation that has succeeded within a longer call.
+    public void record(Message request, CallAccess caller) {
+        CompletableFuture<?> _ =
+                append(
+                        UUID.randomUUID(),
+                        describe(request, caller).toBuilder().setResult("OK").build());
+    }
+
+    private CompletableFuture<?> append(UUID id, AuditRecord record) {
+        return submit(
+                        () -> {
+                            file.append(id, record);
+                            return record;
+                        })
+                .orTimeout(WRITE_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        LOG.warnf(
+                                "this audit record may not be on disk (%s): %s",
+                                failure, AuditFile.oneLine(record));
+                    }
+                });
+    }
+
+    private AuditRecord describe(Message request, CallAccess caller) {
+        return AuditRecord.newBuilder()
+                .setTimeMillis(System.currentTimeMillis())
+                .setNode(node.name())
+                .setUser(caller.userName())
+                .setClientAddress(caller.address())
+                .setOperation(request.getDescriptorForType().getName().replaceFirst("Request$", ""))
+                .setRequest(shortened(fields(request)))
+                .build();
+    }
+
+    /// The text format omits zeros, but 0 is a partition like any other.
+    private static String fields(Message request) {
+        var partition = request.getDescriptorForType().findFieldByName("partition");
+        return ((partition != null && !request.hasField(partition) ? "partition: 0 " : "")
+                        + AuditFile.oneLine(request))
+                .strip();
+    }
+
     /// {@return the selected records}
     ///
     /// @throws RefusedException if the limit is too high
@@ -118,27 +161,7 @@ public final class AuditLog {
         AuditedCall(Message request, Predicate<R> showsChange, StreamObserver<R> observer) {
             this.showsChange = showsChange;
             this.observer = observer;
-            CallAccess caller = CallAccess.current();
-            started =
-                    AuditRecord.newBuilder()
-                            .setTimeMillis(System.currentTimeMillis())
-                            .setNode(node.name())
-                            .setUser(caller.userName())
-                            .setClientAddress(caller.address())
-                            .setOperation(
-                                    request.getDescriptorForType()
-                                            .getName()
-                                            .replaceFirst("Request$", ""))
-                            .setRequest(shortened(describe(request)))
-                            .build();
-        }
-
-        /// The text format omits zeros, but 0 is a partition like any other.
-        private static String describe(Message request) {
-            var partition = request.getDescriptorForType().findFieldByName("partition");
-            return ((partition != null && !request.hasField(partition) ? "partition: 0 " : "")
-                            + AuditFile.oneLine(request))
-                    .strip();
+            started = describe(request, CallAccess.current());
         }
 
         @Override
@@ -173,21 +196,7 @@ public final class AuditLog {
             }
             AuditRecord record =
                     started.toBuilder().setResult(result).setMessage(shortened(message)).build();
-            CompletableFuture<?> _ =
-                    submit(
-                                    () -> {
-                                        file.append(id, record);
-                                        return record;
-                                    })
-                            .orTimeout(WRITE_WAIT_MILLIS, TimeUnit.MILLISECONDS)
-                            .whenComplete((_, failure) -> {
-                                if (failure != null) {
-                                    LOG.warnf(
-                                            "this audit record may not be on disk (%s): %s",
-                                            failure, AuditFile.oneLine(record));
-                                }
-                                then.run();
-                            });
+            CompletableFuture<?> _ = append(id, record).whenComplete((_, _) -> then.run());
         }
     }
 }

@@ -79,7 +79,8 @@ public final class GroupPlaces {
     /// Checks an ordinal from a client, which becomes a checkpoint and so raises the clock. Does
     /// not block.
     public void requireNotInFuture(String field, long ordinal) {
-        if (ordinal > context.time().clock().now() + SharedClock.LEAD_MAX) {
+        SharedClock clock = context.time().clock();
+        if (ordinal > Math.max(clock.now(), clock.wall() + SharedClock.LEAD_MAX)) {
             throw RefusedException.invalid(field, "is in the future");
         }
     }

@@ -120,10 +120,10 @@ public final class GroupSelection {
                         && selected.stream().allMatch(each -> StreamPrefixes.match(allowed, each)));
     }
 
-    /// {@return whether clients have appended an event} The others are trims, placeholders, and the
-    /// events of internal streams.
-    static boolean isOfClient(Events event) {
-        return !event.type().startsWith("$");
+    /// {@return whether events of a type are from clients} The others are trims, placeholders, and
+    /// the events of internal streams.
+    static boolean isOfClient(String type) {
+        return !type.startsWith("$");
     }
 
     boolean matches(Transaction transaction, Events event) {
@@ -131,7 +131,7 @@ public final class GroupSelection {
                         || definition.getPartitionKey().equals(transaction.partitionKey()))
                 && (definition.getStream().isEmpty()
                         || definition.getStream().equals(event.stream()))
-                && isOfClient(event)
+                && isOfClient(event.type())
                 && filter.matches(event);
     }
 

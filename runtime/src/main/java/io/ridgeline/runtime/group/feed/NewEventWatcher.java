@@ -56,8 +56,12 @@ public final class NewEventWatcher {
     private final Set<Watch> due = new HashSet<>();
     private SelectionIndex<Watch> index = new SelectionIndex<>(List.of(), watch -> watch.selection);
     private long wokeAtNanos;
+    private boolean hasClientEvents;
 
-    private record Place(int history, long sequence) {}
+    private record Place(Phase phase, long sequence) {}
+
+    /// A change of these can free events that a reader has not been able to read.
+    private record Phase(boolean isReadable, int history, boolean hasBegun, boolean hasEnded) {}
 
     /// The interest in the events of a group.
     public final class Watch implements AutoCloseable {
@@ -151,6 +155,10 @@ public final class NewEventWatcher {
             scanned.clear();
             due.addAll(watches);
         }
+        if (hasClientEvents) {
+            hasClientEvents = false;
+            clientEventAtNanos = System.nanoTime();
+        }
         if (!due.isEmpty()) {
             wokeAtNanos = System.nanoTime();
             due.forEach(watch -> watch.wake.run());
@@ -163,14 +171,18 @@ public final class NewEventWatcher {
         boolean isReadable = state.readable() && partition.servesReads();
         Place end =
                 new Place(
-                        isReadable ? state.history() : -1,
+                        new Phase(
+                                isReadable,
+                                state.history(),
+                                partition.hasBegun(),
+                                state.end() != null),
                         isReadable ? state.lastVisibleSequence() : -1);
         Place before = scanned.put(partition.id(), end);
         if (end.equals(before)) {
             return;
         }
         if (before == null
-                || before.history() != end.history()
+                || !before.phase().equals(end.phase())
                 || before.sequence() > end.sequence()
                 || end.sequence() - before.sequence() > SCANNED_EVENTS_MAX) {
             due.addAll(watches);
@@ -192,6 +204,14 @@ public final class NewEventWatcher {
     }
 
     private void match(Transaction transaction) {
+        if (!GroupSelection.isOfClient(transaction.types().getFirst())) {
+            return;
+        }
+        hasClientEvents = true;
+        SelectionIndex<Watch> current = currentIndex();
+        if (!current.mayHaveCandidates(transaction)) {
+            return;
+        }
         Events event = transaction.events();
         Consumer<Watch> check =
                 watch -> {
@@ -199,15 +219,8 @@ public final class NewEventWatcher {
                         due.add(watch);
                     }
                 };
-        boolean isOfClient = false;
         while (event.next()) {
-            if (GroupSelection.isOfClient(event)) {
-                isOfClient = true;
-                currentIndex().forEachCandidate(transaction, event, check);
-            }
-        }
-        if (isOfClient) {
-            clientEventAtNanos = System.nanoTime();
+            current.forEachCandidate(transaction, event, check);
         }
     }
 

@@ -5,9 +5,11 @@ import io.ridgeline.api.v1.GroupDefinition;
 import io.ridgeline.runtime.wire.QueryParser;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Query;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.event.Transaction;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -26,9 +28,13 @@ final class SelectionIndex<T> {
     private final List<T> others = new ArrayList<>();
     private final int[] prefixLengths;
 
+    /// The first characters of the prefixes, which rule out most streams at once.
+    private final BitSet initials = new BitSet();
+
     SelectionIndex(Collection<T> values, Function<T, GroupSelection> selectionOf) {
         values.forEach(value -> add(value, selectionOf.apply(value).definition()));
         prefixLengths = byPrefix.keySet().stream().mapToInt(String::length).distinct().toArray();
+        byPrefix.keySet().forEach(prefix -> initials.set(prefix.charAt(0)));
     }
 
     private void add(T value, GroupDefinition definition) {
@@ -49,7 +55,8 @@ final class SelectionIndex<T> {
                     file(byTag, item.tags().getFirst(), value);
                 }
             }
-        } else if (filter.getStreamPrefixesCount() > 0) {
+        } else if (filter.getStreamPrefixesCount() > 0
+                && !filter.getStreamPrefixesList().contains("")) {
             filter.getStreamPrefixesList().forEach(prefix -> file(byPrefix, prefix, value));
         } else {
             others.add(value);
@@ -58,6 +65,26 @@ final class SelectionIndex<T> {
 
     private static <K, T> void file(Map<K, List<T>> index, K key, T value) {
         index.computeIfAbsent(key, _ -> new ArrayList<>()).add(value);
+    }
+
+    /// {@return false if no event of a transaction has a candidate} Does not look at the events.
+    boolean mayHaveCandidates(Transaction transaction) {
+        if (!others.isEmpty()
+                || !byTag.isEmpty()
+                || (!byKey.isEmpty() && byKey.containsKey(transaction.partitionKey()))) {
+            return true;
+        }
+        for (String type : transaction.types()) {
+            if (byType.containsKey(type)) {
+                return true;
+            }
+        }
+        for (StreamKey stream : transaction.streams()) {
+            if (initials.get(stream.stream().charAt(0))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Visits at least the values whose selection matches an event, some of them repeatedly.

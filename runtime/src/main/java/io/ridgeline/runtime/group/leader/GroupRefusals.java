@@ -38,6 +38,15 @@ public final class GroupRefusals {
                 "there is no group %s; 'ridgeline group list' shows all".formatted(group));
     }
 
+    /// {@return the error for a member of an earlier group with this name}
+    public static RefusedException replaced(String group) {
+        return of(
+                ErrorCode.NOT_FOUND,
+                group,
+                "group %s was deleted, and another one has its name; start the member again"
+                        .formatted(group));
+    }
+
     static RefusedException otherDefinition(
             String group, GroupSelection stored, GroupSelection wanted) {
         return of(

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -52,6 +53,8 @@ public final class LeaderLoop {
     private String problem = "";
     private boolean mayLoad = true;
     private int ticks;
+    private List<GroupStatus> lastKnown = List.of();
+    private long workedAtNanos = System.nanoTime();
 
     /// A term lasts while none of these changes.
     private record Mandate(
@@ -136,10 +139,32 @@ public final class LeaderLoop {
                 }
                 term.endTurn();
                 if (isSecond) {
-                    statuses = term.statuses();
+                    lastKnown = term.statuses();
+                    statuses = lastKnown;
                 }
             }
         });
+        if (term != null || mandate == null) {
+            workedAtNanos = System.nanoTime();
+        } else if (isTick) {
+            reportFailure();
+        }
+    }
+
+    /// This node should lead, but cannot. No other node reports the groups meanwhile (G8).
+    private void reportFailure() {
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - workedAtNanos);
+        statuses =
+                lastKnown.stream()
+                        .map(group ->
+                                group.toBuilder()
+                                        .setLagKnown(false)
+                                        .setStalledMillis(millis)
+                                        .setProblem(problem)
+                                        .setEventsPerSecond(0)
+                                        .clearCatchUpMillis()
+                                        .build())
+                        .toList();
     }
 
     private void checkMandate() {
@@ -160,6 +185,7 @@ public final class LeaderLoop {
         if (current != null && term == null && mayLoad) {
             mayLoad = false;
             term = new LeaderTerm(node, stream, this::submit, directives);
+            lastKnown = term.statuses();
             term.endTurn();
         }
     }

@@ -24,6 +24,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A `Consume` call. Any thread passes inputs, and one of the threads for reads at a time takes
@@ -43,6 +44,7 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
     private final ServerCall<ConsumeRequest, EncodedMessage> call;
     private final MemberDependencies node;
     private final long sessionId;
+    private final Function<ConsumeRequest.Join, CompletableFuture<Members.Admission>> admit;
     private final CompletableFuture<Boolean> done = new CompletableFuture<>();
     private final CallAccess access = CallAccess.current();
     private final @Nullable TrackedCall tracked = TrackedCall.current();
@@ -67,7 +69,9 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
     MemberCall(
             ServerCall<ConsumeRequest, EncodedMessage> call,
             MemberDependencies node,
-            long sessionId) {
+            long sessionId,
+            Function<ConsumeRequest.Join, CompletableFuture<Members.Admission>> admit) {
+        this.admit = admit;
         this.call = call;
         this.node = node;
         this.sessionId = sessionId;
@@ -113,8 +117,7 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
         hasJoin = true;
         MemberSession.requireValid(join);
         CompletableFuture<?> _ =
-                node.admit()
-                        .apply(join, access)
+                admit.apply(join)
                         .whenComplete((admission, failure) ->
                                 submit(() -> {
                                     if (failure != null) {

@@ -60,6 +60,9 @@ final class MemberSession implements Dispatcher.Host {
         this.node = node;
         this.call = call;
         group = session.group();
+        if (join.getGroupId() != 0 && join.getGroupId() != session.groupId()) {
+            throw GroupRefusals.replaced(group);
+        }
         GroupSelection selection = GroupSelection.of(status.getDefinition());
         if (join.getStoresPosition()
                 && (selection.isShared() || status.getRetries().getParkedMax() > 1)) {
@@ -86,6 +89,7 @@ final class MemberSession implements Dispatcher.Host {
                         .setJoined(
                                 ConsumeResponse.Joined.newBuilder()
                                         .setSession(session.id())
+                                        .setGroupId(session.groupId())
                                         .setMode(selection.definition().getMode())));
     }
 

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.group.member;
 import io.grpc.ServerCall;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.engine.group.Directive;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /// The members that are connected to this node. Thread-safe.
 public final class Members {
@@ -21,9 +23,16 @@ public final class Members {
     private final SecureRandom random = new SecureRandom();
     private volatile boolean isStopping;
 
+    /// The group that a member may join.
+    public record Admission(long groupId, GroupStatus status) {}
+
     /// {@return the listener for a `Consume` call}
+    ///
+    /// @param admit finds or creates the group, and checks the caller's access
     public ServerCall.Listener<ConsumeRequest> consume(
-            ServerCall<ConsumeRequest, EncodedMessage> call, MemberDependencies node) {
+            ServerCall<ConsumeRequest, EncodedMessage> call,
+            MemberDependencies node,
+            Function<ConsumeRequest.Join, CompletableFuture<Admission>> admit) {
         int membersMax = node.reads().settings().subscriptionsMax();
         if (isStopping) {
             throw new RefusedException(Refusal.stopping());
@@ -35,7 +44,7 @@ public final class Members {
                             .formatted(membersMax));
         }
         long session = random.nextLong() | 1;
-        MemberCall member = new MemberCall(call, node, session);
+        MemberCall member = new MemberCall(call, node, session, admit);
         bySession.put(session, member);
         CompletableFuture<?> _ = member.done().thenRun(() -> bySession.remove(session));
         member.start();

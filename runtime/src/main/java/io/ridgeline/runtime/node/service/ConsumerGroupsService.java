@@ -4,6 +4,7 @@ import static io.ridgeline.runtime.call.UnaryResponses.answer;
 
 import com.google.protobuf.Message;
 import io.grpc.BindableService;
+import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import io.quarkus.grpc.GrpcService;
@@ -15,6 +16,7 @@ import io.ridgeline.runtime.access.audit.AuditLog;
 import io.ridgeline.runtime.call.ParsingCallHandler;
 import io.ridgeline.runtime.group.GroupService;
 import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.wire.EncodedMessage;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
@@ -35,7 +37,7 @@ public final class ConsumerGroupsService implements BindableService {
                 new DefinitionBuilder(ConsumerGroupsGrpc.getServiceDescriptor());
         definition.bind(
                 ConsumerGroupsGrpc.getConsumeMethod(),
-                new ParsingCallHandler<>(ConsumeRequest.parser(), groups::consume));
+                new ParsingCallHandler<>(ConsumeRequest.parser(), this::consume));
         definition.bindUnary(
                 ConsumerGroupsGrpc.getCreateGroupMethod(),
                 (request, observer) ->
@@ -55,6 +57,19 @@ public final class ConsumerGroupsService implements BindableService {
                 ConsumerGroupsGrpc.getRetryParkedStreamsMethod(), audited(groups::retry));
         definition.bindUnary(ConsumerGroupsGrpc.getSkipParkedEventsMethod(), audited(groups::skip));
         return definition.build();
+    }
+
+    /// A member that creates its group, or changes its retry policy, is audited like `CreateGroup`.
+    private ServerCall.Listener<ConsumeRequest> consume(
+            ServerCall<ConsumeRequest, EncodedMessage> call) {
+        CallAccess caller = CallAccess.current();
+        return groups.consume(
+                call,
+                (request, change) -> {
+                    if (change.getChanged()) {
+                        audit.record(request, caller);
+                    }
+                });
     }
 
     private static <Q, R> ServerCalls.UnaryMethod<Q, R> plain(

@@ -56,7 +56,7 @@ class SelectionIndexTest {
         List<GroupSelection> selections = Stream.generate(this::selection).limit(2_000).toList();
         SelectionIndex<GroupSelection> index =
                 new SelectionIndex<>(selections, Function.identity());
-        for (int i = 0; i < 300; i++) {
+        for (int i = 0; i < 100; i++) {
             Transaction transaction =
                     Transaction.of(
                             name("s"),
@@ -84,6 +84,11 @@ class SelectionIndexTest {
                     .isNotEmpty()
                     .allMatch(candidates::contains);
             assertThat(candidates).hasSizeLessThan(selections.size());
+            assertThat(selections)
+                    .filteredOn(each -> each.matches(transaction, event))
+                    .allMatch(each ->
+                            new SelectionIndex<>(List.of(each), Function.identity())
+                                    .mayHaveCandidates(transaction));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.ridgeline.client.internal;
 
 import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import java.util.concurrent.CountDownLatch;
@@ -8,13 +9,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a member in its group: joins at any node, and again after each failure that may pass.
-public final class Membership {
+public final class GroupConnector {
     private final FeedFactory feeds;
     private final Member member;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final ConsumeRequest.Join.Builder join;
     private volatile @Nullable GroupCall call;
     private volatile long session;
+    private volatile long groupId;
 
     /// The side that handles events.
     public interface Member extends GroupCall.Receiver {
@@ -25,15 +27,16 @@ public final class Membership {
         void onDisconnected(Failure reason);
     }
 
-    public Membership(FeedFactory feeds, ConsumeRequest.Join join, Member member) {
+    public GroupConnector(FeedFactory feeds, ConsumeRequest.Join join, Member member) {
         this.feeds = feeds;
         this.join = join.toBuilder();
         this.member = member;
     }
 
     /// Notes that the current call was admitted.
-    public void onJoined(long newSession) {
-        session = newSession;
+    public void onJoined(ConsumeResponse.Joined joined) {
+        groupId = joined.getGroupId();
+        session = joined.getSession();
     }
 
     /// Runs until [#leave].
@@ -60,7 +63,10 @@ public final class Membership {
             Failure failure = node == null ? null : attempt(node);
             failures = session == before ? failures : 1;
             if (node != null && failure != null && closed.getCount() > 0 && !nodes.isClosed()) {
-                if (!failure.isTransient()) {
+                // Another node may have an intact replica.
+                if (!failure.isTransient()
+                        && failure.code() != ErrorCode.DAMAGED
+                        && failure.code() != ErrorCode.INTERNAL) {
                     throw failure.toException();
                 }
                 UnaryCalls.note(node, failure);
@@ -74,7 +80,7 @@ public final class Membership {
     private @Nullable Failure attempt(Node node) throws InterruptedException {
         if (session != 0) {
             // A group that was deleted in the meantime stays deleted.
-            join.clearCreate().setPreviousSession(session);
+            join.clearCreate().setPreviousSession(session).setGroupId(groupId);
         }
         GroupCall next = new GroupCall(node);
         synchronized (this) {
