@@ -43,6 +43,7 @@ public final class PartitionMerge implements AutoCloseable {
     private final PartitionTable table;
     private final MergeRange range;
     private final Runnable wake;
+    private final boolean isRestored;
     private final LogMerge merge;
     private final Map<PartitionId, PartitionSource> sources = new HashMap<>();
     private final SortedMap<PartitionId, Integer> histories = new TreeMap<>();
@@ -75,6 +76,8 @@ public final class PartitionMerge implements AutoCloseable {
         this.table = context.partitions().table();
         this.range = start.range();
         this.wake = wake;
+        isRestored =
+                selected.stream().anyMatch(partition -> partition.published().origin() != null);
         for (Partition partition : selected) {
             noteHistory(partition.id(), partition.published().history());
             if (range.ordered() && start.sequenceOf(partition) >= 0) {
@@ -126,7 +129,7 @@ public final class PartitionMerge implements AutoCloseable {
         public MergeSource open(PartitionId id) {
             PartitionReceiver receiver =
                     receivers.apply(Objects.requireNonNull(context.partitions().find(id)));
-            PartitionSource source = new PartitionSource(receiver, range.ordered());
+            PartitionSource source = new PartitionSource(receiver, range.ordered(), isRestored);
             sources.put(id, source);
             noteHistory(id, receiver.cursor().history());
             return source;

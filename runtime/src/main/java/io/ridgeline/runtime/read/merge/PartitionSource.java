@@ -3,6 +3,7 @@ package io.ridgeline.runtime.read.merge;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.order.MergeSource;
 import io.ridgeline.engine.state.ClosedTime;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.read.position.ReadRefusals;
@@ -17,9 +18,12 @@ final class PartitionSource implements MergeSource {
     private final PartitionReceiver receiver;
     private final PartitionCursor cursor;
     private final boolean isOrdered;
+    private final boolean isRestored;
     private long passed;
 
-    PartitionSource(PartitionReceiver receiver, boolean isOrdered) {
+    /// @param isRestored whether any partition of the merge had been restored when it began
+    PartitionSource(PartitionReceiver receiver, boolean isOrdered, boolean isRestored) {
+        this.isRestored = isRestored;
         this.receiver = receiver;
         this.cursor = receiver.cursor();
         this.isOrdered = isOrdered;
@@ -40,11 +44,20 @@ final class PartitionSource implements MergeSource {
     public Extent extent() {
         cursor.requireValid();
         ReadIndex.UpTo end = receiver.end();
-        if (isOrdered && cursor.partition().published().isRestoring()) {
+        if (isOrdered && mayLackRestoredEvents()) {
             // Restored events have times that were closed before (O12).
             throw new RefusedException(ReadRefusals.restoring(cursor.partition().id()));
         }
         return new Extent(end.index(), end.lastSequence(), end.end());
+    }
+
+    /// A restore reaches all founding partitions. If they disagree, some replica has not heard of
+    /// it, or the merge is older than it.
+    private boolean mayLackRestoredEvents() {
+        PartitionView state = cursor.partition().published();
+        return state.isRestoring()
+                || (cursor.partition().parents().isEmpty()
+                        && (state.origin() != null) != isRestored);
     }
 
     @Override

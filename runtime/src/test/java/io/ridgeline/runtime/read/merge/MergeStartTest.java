@@ -13,6 +13,7 @@ import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.QuorumInUse;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.engine.state.SkippedEvents;
+import io.ridgeline.runtime.read.cursor.PartitionCursor;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.Positions;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -20,6 +21,7 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.QuietLoop;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Transaction;
@@ -147,6 +149,32 @@ class MergeStartTest {
         assertThat(resume(ORIGINAL, 0, ordinal(6))).isEqualTo(ordinal(6) + 1);
         assertRefused(ErrorCode.HISTORY_MISMATCH, () -> resume(ORIGINAL, 0, ordinal(6) + 1));
         assertRefused(ErrorCode.HISTORY_MISMATCH, () -> resume(new UUID(8, 8), 0, ordinal(0)));
+    }
+
+    /// The empty partition may have closed a time above those of the restored events.
+    @Test
+    void anOrderedMergeNeedsAllPartitionsOnOneSideOfARestore() {
+        PartitionReceiver receiver =
+                new PartitionReceiver() {
+                    @Override
+                    public PartitionCursor cursor() {
+                        return PartitionCursor.after(partition, null, -1);
+                    }
+
+                    @Override
+                    public boolean accept(Transaction transaction, Events event) {
+                        return true;
+                    }
+                };
+        publish(Protocol.COMMIT_TIMES, null);
+        PartitionSource beforeRestore = new PartitionSource(receiver, true, false);
+        PartitionSource afterRestore = new PartitionSource(receiver, true, true);
+        assertThat(beforeRestore.extent().lastSequence()).isEqualTo(9);
+        assertRefused(ErrorCode.NOT_READY, afterRestore::extent);
+
+        publish(Protocol.COMMIT_TIMES, new Origin(new UUID(3, 3), 9, List.of(), true));
+        assertRefused(ErrorCode.NOT_READY, beforeRestore::extent);
+        assertThat(afterRestore.extent().lastSequence()).isEqualTo(9);
     }
 
     @Test
