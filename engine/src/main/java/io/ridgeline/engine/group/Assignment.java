@@ -6,11 +6,13 @@ import java.util.List;
 /// The ranges of a member.
 ///
 /// @param origin further events to leave out, which only the runtime understands
+/// @param usesOrigin false if a member's own position has replaced the origin
 /// @param replayUntil the highest ordinal that the group had passed before a reset; −1 for none
 /// @param parked the parked streams of the ranges
 public record Assignment(
         GroupSettings settings,
         ByteBuffer origin,
+        boolean usesOrigin,
         long replayUntil,
         List<Range> ranges,
         List<ParkedStream> parked) {

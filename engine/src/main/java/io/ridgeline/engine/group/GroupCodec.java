@@ -120,6 +120,7 @@ public final class GroupCodec {
     private static void assignment(Assignment assignment, ByteWriter out) {
         settings(assignment.settings(), out);
         out.sized(assignment.origin().duplicate());
+        flag(assignment.usesOrigin(), out);
         out.zigzag(assignment.replayUntil());
         list(
                 assignment.ranges(),
@@ -138,6 +139,7 @@ public final class GroupCodec {
         return new Assignment(
                 settings(in),
                 bytes(in),
+                in.flag(),
                 in.zigzag(),
                 list(
                         in,

@@ -295,6 +295,7 @@ public final class GroupService {
                 new Group.Checkpoints(
                         settings,
                         origin.places(),
+                        true,
                         Collections.nCopies(settings.ranges(), origin.after()),
                         0);
         LagSearch.Lag lag =

@@ -190,7 +190,8 @@ final class SimSession implements Dispatcher.Host {
     }
 
     @Override
-    public EventFeed open(long after, List<StreamKey> streams, ByteBuffer origin) {
+    public EventFeed open(
+            long after, List<StreamKey> streams, ByteBuffer origin, boolean usesOrigin) {
         return groups.open(node, member.application(), after, origin);
     }
 

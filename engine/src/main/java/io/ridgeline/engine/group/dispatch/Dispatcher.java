@@ -32,7 +32,8 @@ public final class Dispatcher {
         ///
         /// @param streams if not empty, the feed may leave out all others
         /// @param origin as the leader has stored it
-        EventFeed open(long after, List<StreamKey> streams, ByteBuffer origin);
+        /// @param usesOrigin false if a member's own position has replaced it
+        EventFeed open(long after, List<StreamKey> streams, ByteBuffer origin, boolean usesOrigin);
 
         /// Sends a message to the leader, which may be lost.
         void send(Report report);

@@ -34,6 +34,7 @@ final class MemberRanges {
     private final RangeReaders readers;
     private GroupSettings settings;
     private ByteBuffer origin = ByteBuffer.allocate(0);
+    private boolean usesOrigin;
     private long queueBytesMax = QUEUE_BYTES_MIN;
     private long generation;
     private long replayUntil = -1;
@@ -55,9 +56,8 @@ final class MemberRanges {
                         host.open(
                                 after,
                                 streams,
-                                owned().anyMatch(range -> range.isResumed)
-                                        ? ByteBuffer.allocate(0)
-                                        : origin);
+                                origin,
+                                usesOrigin && owned().noneMatch(range -> range.isResumed));
         // A long backlog leaves most of the queue to the other streams.
         backlogs = new Backlogs(queue, feeds, () -> queue.catchUpBytes() < queueBytesMax / 4);
         readers = new RangeReaders(settings, ranges, queue, backlogs, feeds, this::hasRoom);
@@ -101,6 +101,7 @@ final class MemberRanges {
     void assign(Assignment assignment, long seenRevision) {
         settings = assignment.settings();
         origin = assignment.origin();
+        usesOrigin = assignment.usesOrigin();
         replayUntil = Math.max(replayUntil, assignment.replayUntil());
         dropAllBut(assignment.ranges());
         List<OwnedRange> added = new ArrayList<>();

@@ -48,6 +48,10 @@ public final class Group {
 
     GroupSettings settings;
     ByteBuffer origin = ByteBuffer.allocate(0);
+
+    /// False once a member has given its own position.
+    boolean usesOrigin = true;
+
     String pauseReason = "";
     long revision;
     long replayUntil = -1;
@@ -58,9 +62,14 @@ public final class Group {
 
     /// The checkpoints at one moment.
     ///
+    /// @param usesOrigin false if a member's own position has replaced the origin
     /// @param after the checkpoint of each range
     public record Checkpoints(
-            GroupSettings settings, ByteBuffer origin, List<Long> after, int rewinds) {
+            GroupSettings settings,
+            ByteBuffer origin,
+            boolean usesOrigin,
+            List<Long> after,
+            int rewinds) {
         /// {@return whether an event is at or below the checkpoint of its range}
         public boolean cover(StreamKey stream, long ordinal) {
             return ordinal <= after.get(settings.rangeOf(stream));
@@ -139,7 +148,11 @@ public final class Group {
 
     public Checkpoints checkpoints() {
         return new Checkpoints(
-                settings, origin, ranges.stream().map(range -> range.after).toList(), rewinds);
+                settings,
+                origin,
+                usesOrigin,
+                ranges.stream().map(range -> range.after).toList(),
+                rewinds);
     }
 
     /// {@return the ranges that a member has not released}
@@ -166,6 +179,7 @@ public final class Group {
         return new Assignment(
                 settings,
                 origin,
+                usesOrigin,
                 replayUntil,
                 rangesOf(member),
                 parked.all().values().stream()
@@ -226,6 +240,7 @@ public final class Group {
     /// @param newOrigin further events to leave out, which only the runtime understands
     public void reset(long after, ByteBuffer newOrigin) {
         origin = newOrigin;
+        usesOrigin = true;
         rewinds++;
         replayUntil = Math.max(replayUntil, passed());
         skipped = List.of();

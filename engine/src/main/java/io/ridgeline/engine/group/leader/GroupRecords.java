@@ -26,7 +26,8 @@ final class GroupRecords {
 
     private GroupRecords() {}
 
-    /// Writes the settings, the members and their ranges, and the skipped events if there are any.
+    /// Writes the settings, the members and their ranges. Two further fields follow unless they
+    /// have their defaults.
     static void writeGroup(Group group, ByteWriter out) {
         int start = begin(GROUP, group.name(), out);
         out.varint(group.id());
@@ -50,8 +51,11 @@ final class GroupRecords {
                     out.u64(range.owner);
                     out.varint(range.generation);
                 });
-        if (!group.skipped.isEmpty()) {
+        if (!group.skipped.isEmpty() || !group.usesOrigin) {
             GroupCodec.list(group.skipped, out, (ordinal, _) -> out.varint(ordinal));
+        }
+        if (!group.usesOrigin) {
+            GroupCodec.flag(false, out);
         }
         out.endSized(start);
     }
@@ -160,6 +164,7 @@ final class GroupRecords {
                     };
                 });
         group.skipped = in.remaining() > 0 ? GroupCodec.list(in, ByteReader::size) : List.of();
+        group.usesOrigin = in.remaining() == 0 || in.flag();
         return group;
     }
 

@@ -3,7 +3,6 @@ package io.ridgeline.engine.group.leader;
 import io.ridgeline.engine.group.ParkedStream;
 import io.ridgeline.engine.group.Report;
 import io.ridgeline.spi.event.StreamKey;
-import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,8 +79,8 @@ final class ProgressUpdate {
         }
         if (progress.isResumed() && !range.isResumed) {
             range.isResumed = true;
-            hasLostOrigin = group.origin.hasRemaining();
-            group.origin = ByteBuffer.allocate(0);
+            hasLostOrigin = group.usesOrigin;
+            group.usesOrigin = false;
             group.rewinds++;
             long passed = group.passed();
             group.replayUntil =

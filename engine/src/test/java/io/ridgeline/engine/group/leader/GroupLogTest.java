@@ -87,10 +87,28 @@ class GroupLogTest {
                         new Assignment(
                                 SETTINGS,
                                 ByteBuffer.wrap(new byte[] {3}),
+                                true,
                                 -1,
                                 List.of(new Assignment.Range(0, 101, false, 60, List.of(40L))),
                                 List.of()));
         assertThat(load(GOLDEN)).isEmpty();
+    }
+
+    @Test
+    void aMembersPositionReplacesTheOriginUntilAReset() {
+        store();
+        Group group = leader.create("g", SETTINGS, 9, ByteBuffer.wrap(new byte[] {3}));
+        store();
+        report(0, List.of(), List.of());
+        report(101, List.of(new Report.Progress(0, 101, 5, true, false, List.of())), List.of());
+        assertThat(Objects.requireNonNull(load(written).get("g")).checkpoints())
+                .extracting(Group.Checkpoints::usesOrigin, Group.Checkpoints::lowest)
+                .containsExactly(false, 5L);
+
+        group.reset(7, ByteBuffer.wrap(new byte[] {4}));
+        store();
+        assertThat(Objects.requireNonNull(load(written).get("g")).checkpoints().usesOrigin())
+                .isTrue();
     }
 
     @Test

@@ -13,6 +13,11 @@ import java.util.TreeMap;
 /// @param byPartition so are those up to these ordinals, for a start with a place in each partition
 public record GroupOrigin(long after, SortedMap<PartitionId, Long> byPartition) {
 
+    /// {@return an origin without places}
+    public static GroupOrigin after(long ordinal) {
+        return new GroupOrigin(ordinal, new TreeMap<>());
+    }
+
     /// {@return the origin with places that [#places] has encoded}
     public static GroupOrigin of(long after, ByteBuffer places) {
         SortedMap<PartitionId, Long> byPartition = new TreeMap<>();

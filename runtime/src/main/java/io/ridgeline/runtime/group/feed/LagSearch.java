@@ -59,7 +59,9 @@ public final class LagSearch implements EventFeed.Sink {
                 new GroupFeed(
                         reads,
                         selection,
-                        GroupOrigin.of(checkpoints.lowest(), checkpoints.origin()),
+                        checkpoints.usesOrigin()
+                                ? GroupOrigin.of(checkpoints.lowest(), checkpoints.origin())
+                                : GroupOrigin.after(checkpoints.lowest()),
                         List.of(),
                         woken::release);
     }

@@ -170,8 +170,10 @@ final class MemberSession implements Dispatcher.Host {
     }
 
     @Override
-    public EventFeed open(long after, List<StreamKey> streams, ByteBuffer origin) {
-        return feeds.open(GroupOrigin.of(after, origin), streams);
+    public EventFeed open(
+            long after, List<StreamKey> streams, ByteBuffer origin, boolean usesOrigin) {
+        return feeds.open(
+                usesOrigin ? GroupOrigin.of(after, origin) : GroupOrigin.after(after), streams);
     }
 
     @Override
