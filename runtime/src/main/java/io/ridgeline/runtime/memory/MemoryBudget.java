@@ -22,7 +22,7 @@ public final class MemoryBudget {
                         case HEAP -> heapLeft;
                         case DIRECT -> directBytes;
                     };
-            shares.put(use, new MemoryShare(whole / MemoryUse.PARTS * use.parts()));
+            shares.put(use, new MemoryShare(use.bytesOf(whole)));
         }
     }
 

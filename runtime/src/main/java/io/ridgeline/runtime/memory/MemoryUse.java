@@ -11,18 +11,20 @@ public enum MemoryUse {
     PEER_MESSAGES(Kind.HEAP, 4),
     /// Pages that reads of several partitions keep between their steps.
     READ_AHEAD(Kind.HEAP, 1),
-    /// Events that were read for the members of consumer groups, and are not handled yet.
-    GROUPS(Kind.HEAP, 2),
+    /// Events that were read for the members of consumer groups, and are not handled yet. More
+    /// would only read further ahead, and leave a large heap too little room.
+    GROUPS(Kind.HEAP, 2, 32L << 20),
     /// Requests that have not arrived completely.
     REQUESTS(Kind.DIRECT, 8),
     /// Responses that clients have not read yet.
     RESPONSES(Kind.DIRECT, 12);
 
     /// The denominator of the shares.
-    static final int PARTS = 32;
+    private static final int PARTS = 32;
 
     private final Kind kind;
     private final int parts;
+    private final long bytesMax;
 
     /// The kind of memory.
     enum Kind {
@@ -31,6 +33,11 @@ public enum MemoryUse {
     }
 
     MemoryUse(Kind kind, int parts) {
+        this(kind, parts, Long.MAX_VALUE);
+    }
+
+    MemoryUse(Kind kind, int parts, long bytesMax) {
+        this.bytesMax = bytesMax;
         this.kind = kind;
         this.parts = parts;
     }
@@ -39,7 +46,8 @@ public enum MemoryUse {
         return kind;
     }
 
-    int parts() {
-        return parts;
+    /// {@return its share of the memory of its kind}
+    long bytesOf(long whole) {
+        return Math.min(whole / PARTS * parts, bytesMax);
     }
 }

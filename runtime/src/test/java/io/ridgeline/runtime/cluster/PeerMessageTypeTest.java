@@ -23,8 +23,17 @@ class PeerMessageTypeTest {
         assertThat(types)
                 .hasSize(PeerMessageType.values().length)
                 .isEqualTo(
-                        Map.of(
-                                0x43, "CLOCK", 0x4C, "SURVEY", 0x52, "HELLO", 0x53, "SCHEMAS", 0x54,
-                                "TRACE", 0x55, "USERS", 0x46, "FETCH", 0x56, "VIEWS"));
+                        Map.ofEntries(
+                                Map.entry(0x43, "CLOCK"),
+                                Map.entry(0x4C, "SURVEY"),
+                                Map.entry(0x52, "HELLO"),
+                                Map.entry(0x53, "SCHEMAS"),
+                                Map.entry(0x54, "TRACE"),
+                                Map.entry(0x55, "USERS"),
+                                Map.entry(0x46, "FETCH"),
+                                Map.entry(0x56, "VIEWS"),
+                                Map.entry(0x47, "GROUP_REQUEST"),
+                                Map.entry(0x48, "GROUP_REPORT"),
+                                Map.entry(0x49, "GROUP_DIRECTIVE")));
     }
 }
