@@ -51,6 +51,8 @@ public @interface ConsumerGroup {
     int attempts() default 0;
 
     /// The way in which members divide the events.
+    ///
+    /// This type may grow in later releases, so a `switch` over it needs a `default` branch.
     enum Mode {
         /// One member gets all events, in the cluster order. The others stand by.
         EXCLUSIVE,
@@ -59,6 +61,8 @@ public @interface ConsumerGroup {
     }
 
     /// The place at which a new group begins.
+    ///
+    /// This type may grow in later releases, so a `switch` over it needs a `default` branch.
     enum Start {
         /// The oldest event.
         OLDEST,
