@@ -30,15 +30,11 @@ public final class GroupAwait {
         for (int failures = 0; ; ) {
             long left = nanos - (System.nanoTime() - began);
             Node node = selector.next(System.nanoTime());
+            if (feeds.nodes().isClosed()) {
+                throw Feed.cancelled("the client was closed");
+            }
             Failure hopeless =
-                    feeds.nodes().isClosed()
-                            ? Failure.of(
-                                    ErrorCode.CANCELLED,
-                                    Outcome.NOTHING_HAPPENED,
-                                    "the client was closed")
-                            : node == null
-                                    ? feeds.nodes().hopeless(feeds.options().failFast())
-                                    : null;
+                    node == null ? feeds.nodes().hopeless(feeds.options().failFast()) : null;
             if (hopeless != null) {
                 throw hopeless.toException();
             }

@@ -3,7 +3,6 @@ package io.ridgeline.client.internal;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.client.ErrorCode;
-import io.ridgeline.client.Outcome;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -47,15 +46,13 @@ public final class GroupConnector {
         NodeSelector selector = NodeSelector.any(nodes, false);
         for (int failures = 1; closed.getCount() > 0; failures++) {
             Node node = selector.next(System.nanoTime());
+            if (nodes.isClosed()) {
+                throw Feed.cancelled("the client was closed");
+            }
             Failure hopeless =
-                    nodes.isClosed()
-                            ? Failure.of(
-                                    ErrorCode.CANCELLED,
-                                    Outcome.NOTHING_HAPPENED,
-                                    "the client was closed")
-                            : node == null
-                                    ? nodes.hopeless(feeds.options().failFast() && session == 0)
-                                    : null;
+                    node == null
+                            ? nodes.hopeless(feeds.options().failFast() && session == 0)
+                            : null;
             if (hopeless != null) {
                 throw hopeless.toException();
             }
