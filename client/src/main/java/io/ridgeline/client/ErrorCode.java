@@ -85,5 +85,8 @@ public enum ErrorCode {
     ASSIGNMENT_LOST,
     /// A consumer group will not handle a write until an operator acts: its stream is parked, or
     /// the group is paused or stopped.
-    GROUP_BLOCKED
+    GROUP_BLOCKED,
+
+    /// The stream has a tombstone. Nothing was written, and a retry cannot help.
+    STREAM_DELETED
 }

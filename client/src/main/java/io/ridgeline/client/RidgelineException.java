@@ -73,6 +73,7 @@ public abstract sealed class RidgelineException extends RuntimeException
                     LOCKED,
                     ASSIGNMENT_LOST,
                     GROUP_BLOCKED,
+                    STREAM_DELETED,
                     UNAVAILABLE,
                     CANCELLED ->
                     failure.outcome() == Outcome.UNKNOWN

@@ -236,8 +236,8 @@ public final class InMemoryEventStore {
         boolean holds =
                 switch (condition.getExpectCase()) {
                     case ANY, EXPECT_NOT_SET -> true;
-                    case NO_STREAM -> current == -1;
-                    case STREAM_EXISTS -> current >= 0;
+                    case NO_STREAM, EMPTY -> current == -1;
+                    case STREAM_EXISTS, NOT_EMPTY -> current >= 0;
                     case EXACT_VERSION -> current == condition.getExactVersion();
                 };
         return holds

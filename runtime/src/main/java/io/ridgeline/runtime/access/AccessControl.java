@@ -206,7 +206,13 @@ public final class AccessControl {
                     "the node is starting, and does not know all users yet");
         }
         if (!token.isEmpty()) {
-            return authenticate(token);
+            Authentication result = authenticate(token);
+            return result instanceof Authentication.Accepted(User user)
+                            && !credentials.user().isEmpty()
+                            && !credentials.user().equals(user.name())
+                    ? new Authentication.Denied(
+                            "the token belongs to another user than the one that is named")
+                    : result;
         }
         X500Principal certificate = credentials.certificate();
         // Without ridgeline.tls.client-ca, the management port would trust the authorities of the

@@ -3,7 +3,6 @@ package io.ridgeline.runtime.access;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -12,8 +11,6 @@ import io.grpc.ServerInterceptor;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.runtime.call.TrackedCall;
 import io.ridgeline.runtime.refusal.Refusal;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,11 +27,14 @@ import org.jspecify.annotations.Nullable;
 /// that a read in it needs the same login as a call of its own.
 public final class AccessInterceptor implements ServerInterceptor {
     private static final Logger LOG = Logger.getLogger(AccessInterceptor.class);
-    private static final Metadata.Key<String> AUTHORIZATION =
-            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    /// The service that load balancers and orchestrators ask whether the node is ready.
-    private static final String HEALTH_SERVICE = "grpc.health.v1.Health";
+    /// Load balancers and orchestrators ask the first whether the node is ready. Clients of
+    /// KurrentDB use the others to find a node, and send no credentials to them.
+    private static final Set<String> OPEN_SERVICES =
+            Set.of(
+                    "grpc.health.v1.Health",
+                    "event_store.client.gossip.Gossip",
+                    "event_store.client.server_features.ServerFeatures");
 
     private static final String SHORT_READS =
             EventStoreGrpc.getShortReadsMethod().getFullMethodName();
@@ -55,31 +55,25 @@ public final class AccessInterceptor implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-        if (HEALTH_SERVICE.equals(method.getServiceName())) {
+        if (OPEN_SERVICES.contains(String.valueOf(method.getServiceName()))) {
             return next.startCall(call, headers);
-        } else if (!access.isEnabled()) {
-            return Contexts.interceptCall(
-                    access.accessOf(User.ANYONE, address(call)).attachedTo(Context.current()),
-                    call,
-                    headers,
-                    next);
         }
-        Credentials credentials =
-                Credentials.of(
-                        headers.get(AUTHORIZATION),
-                        call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-        return switch (access.authenticate(credentials)) {
+        Caller caller = Caller.of(call, headers);
+        if (!access.isEnabled()) {
+            return Contexts.interceptCall(contextOf(caller, User.ANYONE), call, headers, next);
+        }
+        return switch (access.authenticate(caller.credentials())) {
             case Authentication.Denied denied ->
                     deny(
                             call,
-                            "address " + address(call),
+                            "address " + caller.address(),
                             AccessRefusals.unauthenticated(denied.reason()));
             case Authentication.Unavailable(String reason) ->
                     end(call, AccessRefusals.cannotCheck(reason));
             case Authentication.Accepted(User user) -> {
                 Permission needed = MethodRights.of(method).orElse(null);
                 yield needed == null || user.has(needed)
-                        ? start(call, headers, next, credentials, user)
+                        ? start(call, headers, next, caller, user)
                         : deny(call, "user " + user.name(), missingRole(user, method, needed));
             }
         };
@@ -106,27 +100,25 @@ public final class AccessInterceptor implements ServerInterceptor {
                         .collect(Collectors.joining(" or ")));
     }
 
-    private static String address(ServerCall<?, ?> call) {
-        SocketAddress address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-        return address instanceof InetSocketAddress ip && ip.getAddress() != null
-                ? ip.getAddress().getHostAddress()
-                : String.valueOf(address);
+    private Context contextOf(Caller caller, User user) {
+        return caller.attachedTo(
+                access.accessOf(user, caller.address()).attachedTo(Context.current()));
     }
 
     private <Q, R> ServerCall.Listener<Q> start(
             ServerCall<Q, R> call,
             Metadata headers,
             ServerCallHandler<Q, R> next,
-            Credentials credentials,
+            Caller caller,
             User user) {
-        Context context = access.accessOf(user, address(call)).attachedTo(Context.current());
+        Context context = contextOf(caller, user);
         TrackedCall tracked = TrackedCall.current();
         if (tracked == null
                 || call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {
             return Contexts.interceptCall(context, call, headers, next);
         }
         RevocableCall<Q, R> revocable = new RevocableCall<>(call);
-        OpenCall open = new OpenCall(credentials, user, revocable, tracked);
+        OpenCall open = new OpenCall(caller.credentials(), user, revocable, tracked);
         openCalls.add(open);
         boolean checksEachRequest =
                 SHORT_READS.equals(call.getMethodDescriptor().getFullMethodName());

@@ -1,7 +1,9 @@
 package io.ridgeline.runtime.access;
 
+import java.nio.charset.StandardCharsets;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.Base64;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
@@ -11,8 +13,42 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param token the token; empty without one
 /// @param certificate the subject of its verified certificate; null without one
-public record Credentials(String token, @Nullable X500Principal certificate) {
+/// @param user the user that the token must belong to; empty for any
+public record Credentials(String token, @Nullable X500Principal certificate, String user) {
     private static final String BEARER = "Bearer ";
+    private static final String BASIC = "Basic ";
+
+    /// Creates credentials that name no user.
+    public Credentials(String token, @Nullable X500Principal certificate) {
+        this(token, certificate, "");
+    }
+
+    /// {@return the credentials of a gRPC call} It may also send a user name and a token as basic
+    /// authentication. The HTTP port does not accept that, because browsers would add it to the
+    /// requests of other sites.
+    static Credentials ofGrpc(@Nullable String authorization, @Nullable SSLSession session) {
+        Credentials bearer = of(authorization, session);
+        if (authorization == null
+                || !authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
+            return bearer;
+        }
+        String login;
+        try {
+            login =
+                    new String(
+                            Base64.getDecoder()
+                                    .decode(authorization.substring(BASIC.length()).strip()),
+                            StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException _) {
+            return bearer;
+        }
+        // The names of an identity provider may contain colons, which tokens of users do not.
+        int colon = login.lastIndexOf(':');
+        return colon < 0
+                ? bearer
+                : new Credentials(
+                        login.substring(colon + 1), bearer.certificate, login.substring(0, colon));
+    }
 
     /// {@return the credentials of a call}
     ///

@@ -13,9 +13,11 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// An error of the API. It either ends a call, or is the result of one append in an `AppendStream`
 /// call.
@@ -25,6 +27,10 @@ import java.util.function.BiConsumer;
 /// @param metadata details for programs
 public record Refusal(ErrorCode code, String message, SortedMap<String, String> metadata) {
     private static final String DOMAIN = "ridgeline";
+
+    /// Has the code for clients that cannot easily parse the details of a status.
+    private static final Metadata.Key<String> CODE =
+            Metadata.Key.of("ridgeline-error", Metadata.ASCII_STRING_MARSHALLER);
 
     public Refusal {
         metadata = Collections.unmodifiableSortedMap(new TreeMap<>(metadata));
@@ -131,6 +137,8 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
 
     /// {@return the error as a gRPC status with details}
     public StatusRuntimeException toException() {
+        Metadata trailers = new Metadata();
+        trailers.put(CODE, code.name());
         return StatusProto.toStatusRuntimeException(
                 com.google.rpc.Status.newBuilder()
                         .setCode(statusCode(code).value())
@@ -142,7 +150,8 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
                                                 .setReason(code.name())
                                                 .putAllMetadata(metadata)
                                                 .build()))
-                        .build());
+                        .build(),
+                trailers);
     }
 
     /// Ends a call with this error.
@@ -164,6 +173,7 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
                     WRONG_CLUSTER,
                     COMMAND_REFUSED,
                     GROUP_BLOCKED,
+                    STREAM_DELETED,
                     SCHEMA_INCOMPATIBLE,
                     WOULD_LOSE_REDUNDANCY ->
                     Status.Code.FAILED_PRECONDITION;
@@ -190,14 +200,51 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
         };
     }
 
+    /// {@return the error that a part of a response describes}
+    public static Refusal from(Error error) {
+        return of(error.getCode(), error.getMessage(), error.getMetadataMap());
+    }
+
+    /// {@return the error with which a call to this node has failed} A failure that [#toException]
+    /// has not made leaves the outcome of a write unknown.
+    public static Refusal from(Throwable error) {
+        if (error instanceof RefusedException refused) {
+            return refused.refusal();
+        }
+        Status status = Status.fromThrowable(error);
+        String message =
+                Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
+        ErrorInfo info = infoOf(error);
+        if (info != null) {
+            return of(ErrorCode.valueOf(info.getReason()), message, info.getMetadataMap());
+        }
+        return of(
+                switch (status.getCode()) {
+                    case DEADLINE_EXCEEDED -> ErrorCode.TIMEOUT;
+                    case CANCELLED, UNAVAILABLE -> ErrorCode.INDETERMINATE;
+                    default -> ErrorCode.INTERNAL;
+                },
+                message);
+    }
+
+    /// {@return whether [#toException] has made an error; false for a call that was reset}
+    public static boolean isRefusal(Throwable error) {
+        return infoOf(error) != null;
+    }
+
     /// {@return the name of the code in an error that [#toException] has made; else that of its
     /// gRPC status}
     public static String codeOf(Throwable error) {
+        ErrorInfo info = infoOf(error);
+        return info == null ? Status.fromThrowable(error).getCode().name() : info.getReason();
+    }
+
+    private static @Nullable ErrorInfo infoOf(Throwable error) {
         com.google.rpc.Status status = StatusProto.fromThrowable(error);
         try {
             return status == null || status.getDetailsCount() == 0
-                    ? Status.fromThrowable(error).getCode().name()
-                    : ErrorInfo.parseFrom(status.getDetails(0).getValue()).getReason();
+                    ? null
+                    : ErrorInfo.parseFrom(status.getDetails(0).getValue());
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("not a refusal", e);
         }

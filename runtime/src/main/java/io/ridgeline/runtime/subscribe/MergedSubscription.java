@@ -49,7 +49,7 @@ final class MergedSubscription implements AutoCloseable {
                         partition -> new Receiver(plan.begin(partition, onAdded)),
                         wake);
         if (start.range().ordered()) {
-            frames.beginOrdered(merge::checkpoint);
+            frames.beginOrdered(merge::checkpoint, merge::checkpointOrdinal);
         }
     }
 

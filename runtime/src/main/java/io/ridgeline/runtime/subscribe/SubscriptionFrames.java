@@ -14,6 +14,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// Sends the frames of a subscription: pages of events, checkpoints and notices. For one thread at
@@ -38,6 +39,7 @@ final class SubscriptionFrames {
 
     private List<PartitionId> stalled = List.of();
     private Supplier<String> opaqueCheckpoint = () -> "";
+    private LongSupplier checkpointOrdinal = () -> 0;
 
     /// The output buffer of the thread that runs the current step.
     private ProtoOutput out = new ProtoOutput(0);
@@ -67,7 +69,8 @@ final class SubscriptionFrames {
     }
 
     /// Adds an opaque checkpoint to every frame, and sends the first one.
-    void beginOrdered(Supplier<String> checkpoints) {
+    void beginOrdered(Supplier<String> checkpoints, LongSupplier ordinals) {
+        checkpointOrdinal = ordinals;
         opaqueCheckpoint = checkpoints;
         sendsHeartbeats = true;
         sendHeartbeat();
@@ -177,6 +180,9 @@ final class SubscriptionFrames {
         hasSent = true;
         responses.send(
                 EncodedMessage.of(
-                        frame.setOpaqueCheckpoint(opaqueCheckpoint.get()).build().toByteArray()));
+                        frame.setOpaqueCheckpoint(opaqueCheckpoint.get())
+                                .setCheckpointOrdinal(checkpointOrdinal.getAsLong())
+                                .build()
+                                .toByteArray()));
     }
 }

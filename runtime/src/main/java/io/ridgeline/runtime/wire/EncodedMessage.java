@@ -7,6 +7,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Arrays;
 
 /// A response message that is already encoded.
 public final class EncodedMessage {
@@ -23,6 +24,11 @@ public final class EncodedMessage {
     /// {@return a message with the given bytes, which must not change afterwards}
     public static EncodedMessage of(byte[] bytes) {
         return new EncodedMessage(bytes, 0, bytes.length);
+    }
+
+    /// {@return the same message in a buffer of its own}
+    public EncodedMessage copy() {
+        return of(Arrays.copyOfRange(bytes, offset, offset + length));
     }
 
     /// {@return the length in bytes}

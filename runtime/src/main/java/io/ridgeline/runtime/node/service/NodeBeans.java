@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.node.service;
 
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.opentelemetry.api.trace.Tracer;
 import io.quarkus.runtime.Quarkus;
@@ -8,6 +10,7 @@ import io.quarkus.runtime.StartupEvent;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.audit.AuditLog;
 import io.ridgeline.runtime.config.NodeConfiguration;
+import io.ridgeline.runtime.local.LocalApi;
 import io.ridgeline.runtime.memory.MemoryBudget;
 import io.ridgeline.runtime.monitoring.Diagnostics;
 import io.ridgeline.runtime.monitoring.MonitoringCalls;
@@ -17,7 +20,11 @@ import io.ridgeline.runtime.monitoring.SecurityChecks;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.thread.Threads;
 import io.smallrye.config.SmallRyeConfig;
+import io.vertx.core.Vertx;
 import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.inject.Any;
+import jakarta.enterprise.inject.Disposes;
+import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import org.eclipse.microprofile.config.ConfigProvider;
@@ -96,6 +103,32 @@ final class NodeBeans {
         Node node = new Node(configuration, metrics, access, MemoryBudget.ofThisProcess());
         metrics.register(node.monitored());
         return node;
+    }
+
+    @Produces
+    @Singleton
+    LocalApi localApi(
+            @Any Instance<BindableService> services,
+            ClusterIdInterceptor clusterId,
+            CallGuards guards,
+            Vertx vertx) {
+        return new LocalApi(
+                () ->
+                        services.stream()
+                                .filter(NodeBeans::isOwn)
+                                .map(service -> ServerInterceptors.intercept(service, clusterId))
+                                .toList(),
+                guards::addTo,
+                vertx.nettyEventLoopGroup());
+    }
+
+    /// The other services are fronts themselves, or belong to Quarkus.
+    private static boolean isOwn(BindableService service) {
+        return service.getClass().getPackageName().equals(NodeBeans.class.getPackageName());
+    }
+
+    void close(@Disposes LocalApi local) {
+        local.close();
     }
 
     void onStart(

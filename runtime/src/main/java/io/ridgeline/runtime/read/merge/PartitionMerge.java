@@ -239,19 +239,29 @@ public final class PartitionMerge implements AutoCloseable {
     /// {@return the opaque checkpoint after the last event that an ordered merge has passed}
     public String checkpoint() {
         SortedMap<PartitionId, Long> sequences = new TreeMap<>();
-        long ordinal = range.first() - 1;
-        long last = merge.lastOrdinal();
-        if (!range.isForward()) {
-            ordinal = last < 0 ? range.last() : last - 1;
-        } else if (places.isEmpty() || merge.reached() >= latestPlace.orElse(Long.MAX_VALUE)) {
-            // The ordinal of an event, unlike a closed time, can be checked after a restore.
-            ordinal = Math.max(Math.max(ordinal, last), latestPlace.orElse(-1));
-        } else {
+        if (range.isForward() && !hasPassedPlaces()) {
             places.forEach((partition, sequence) -> sequences.put(partition.id(), sequence));
             sources.forEach((partition, source) -> sequences.put(partition, source.passed()));
             sequences.values().removeIf(sequence -> sequence < 0);
         }
-        return new OpaqueCheckpoint(table.clusterId(), ordinal, histories, sequences).encode();
+        return new OpaqueCheckpoint(table.clusterId(), checkpointOrdinal(), histories, sequences)
+                .encode();
+    }
+
+    /// {@return the ordinal of the [#checkpoint]}
+    public long checkpointOrdinal() {
+        long last = merge.lastOrdinal();
+        if (!range.isForward()) {
+            return last < 0 ? range.last() : last - 1;
+        }
+        // The ordinal of an event, unlike a closed time, can be checked after a restore.
+        return hasPassedPlaces()
+                ? Math.max(Math.max(range.first() - 1, last), latestPlace.orElse(-1))
+                : range.first() - 1;
+    }
+
+    private boolean hasPassedPlaces() {
+        return places.isEmpty() || merge.reached() >= latestPlace.orElse(Long.MAX_VALUE);
     }
 
     @Override
