@@ -3,7 +3,9 @@ package io.ridgeline.runtime.node.service;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.netty.channel.EventLoopGroup;
 import io.opentelemetry.api.trace.Tracer;
+import io.quarkus.netty.MainEventLoopGroup;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
@@ -20,7 +22,6 @@ import io.ridgeline.runtime.monitoring.SecurityChecks;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.thread.Threads;
 import io.smallrye.config.SmallRyeConfig;
-import io.vertx.core.Vertx;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Disposes;
@@ -111,7 +112,7 @@ final class NodeBeans {
             @Any Instance<BindableService> services,
             ClusterIdInterceptor clusterId,
             CallGuards guards,
-            Vertx vertx) {
+            @MainEventLoopGroup EventLoopGroup eventLoops) {
         return new LocalApi(
                 () ->
                         services.stream()
@@ -119,7 +120,7 @@ final class NodeBeans {
                                 .map(service -> ServerInterceptors.intercept(service, clusterId))
                                 .toList(),
                 guards::addTo,
-                vertx.nettyEventLoopGroup());
+                eventLoops);
     }
 
     /// The other services are fronts themselves, or belong to Quarkus.
