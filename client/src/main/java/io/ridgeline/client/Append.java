@@ -63,6 +63,7 @@ public final class Append {
         this.streamBytes = Utf8.encode(stream);
         this.firstStream = stream;
         this.firstStreamBytes = streamBytes;
+        this.partitionKey = Slots.keyOfMetadata(stream);
     }
 
     /// Sets the partition key, which is the stream by default. All streams of a transaction must
@@ -70,7 +71,7 @@ public final class Append {
     ///
     /// @param key 1 to 512 bytes of UTF-8; empty for the stream
     public Append partitionKey(String key) {
-        partitionKey = key.isEmpty() ? null : key;
+        partitionKey = key.isEmpty() ? Slots.keyOfMetadata(firstStream) : key;
         return this;
     }
 
@@ -324,6 +325,10 @@ public final class Append {
             condition.setExactVersion(exact.lastVersion());
         } else if (expect instanceof Expect.NoStream) {
             condition.setNoStream(StreamCondition.NoStream.getDefaultInstance());
+        } else if (expect instanceof Expect.Empty) {
+            condition.setEmpty(StreamCondition.Empty.getDefaultInstance());
+        } else if (expect instanceof Expect.NotEmpty) {
+            condition.setNotEmpty(StreamCondition.NotEmpty.getDefaultInstance());
         } else {
             condition.setStreamExists(StreamCondition.StreamExists.getDefaultInstance());
         }

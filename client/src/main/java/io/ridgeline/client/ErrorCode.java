@@ -87,6 +87,6 @@ public enum ErrorCode {
     /// the group is paused or stopped.
     GROUP_BLOCKED,
 
-    /// The stream has a tombstone. Nothing was written, and a retry cannot help.
+    /// The stream has a [tombstone][Trim#tombstone]. Nothing was written, and a retry cannot help.
     STREAM_DELETED
 }

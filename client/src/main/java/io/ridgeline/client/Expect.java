@@ -19,6 +19,17 @@ public sealed interface Expect {
         return StreamExists.INSTANCE;
     }
 
+    /// {@return the condition that a read of the stream returns no events} Unlike with [#noStream],
+    /// it may have trimmed ones.
+    static Expect empty() {
+        return Empty.INSTANCE;
+    }
+
+    /// {@return the condition that the stream has an event that is not trimmed}
+    static Expect notEmpty() {
+        return NotEmpty.INSTANCE;
+    }
+
     /// {@return the condition that the last event of the stream has this version}
     ///
     /// @param lastVersion from 0; -1 means the same as [#noStream]
@@ -46,6 +57,22 @@ public sealed interface Expect {
     ///
     /// This type will not grow.
     enum StreamExists implements Expect {
+        /// The only value.
+        INSTANCE
+    }
+
+    /// The stream has no events, or all of them are trimmed.
+    ///
+    /// This type will not grow.
+    enum Empty implements Expect {
+        /// The only value.
+        INSTANCE
+    }
+
+    /// The stream has an event that is not trimmed.
+    ///
+    /// This type will not grow.
+    enum NotEmpty implements Expect {
         /// The only value.
         INSTANCE
     }

@@ -264,6 +264,13 @@ public final class RidgelineClient implements AutoCloseable {
         return new Bounds(this, feeds).range(Source.stream(stream, partitionKey));
     }
 
+    /// {@return whether a stream has a [tombstone][Trim#tombstone] that was acknowledged before}
+    ///
+    /// @param partitionKey the key that it was written with; empty for the stream
+    public boolean isDeleted(String stream, String partitionKey) {
+        return new Bounds(this, feeds).of(Source.stream(stream, partitionKey)).getDeleted();
+    }
+
     /// {@return the end of each partition of a source, after all appends that were acknowledged
     /// before}
     public Position end(Source source) {

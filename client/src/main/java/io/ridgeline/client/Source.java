@@ -1,6 +1,8 @@
 package io.ridgeline.client;
 
+import io.ridgeline.client.internal.Slots;
 import io.ridgeline.client.internal.Utf8;
+import java.util.Objects;
 
 /// The events to read or subscribe to.
 ///
@@ -18,7 +20,10 @@ public sealed interface Source {
     /// @param stream the stream
     /// @param partitionKey what it was written with
     static Source stream(String stream, String partitionKey) {
-        return new OneStream(stream, partitionKey.equals(stream) ? "" : partitionKey);
+        String key = partitionKey.equals(stream) ? "" : partitionKey;
+        return new OneStream(
+                stream,
+                key.isEmpty() ? Objects.requireNonNullElse(Slots.keyOfMetadata(stream), "") : key);
     }
 
     /// {@return the events of all streams of a partition key, in the order of their offsets} A

@@ -46,6 +46,19 @@ public final class Trim {
         return this;
     }
 
+    /// Deletes all events, and closes the stream for good: later appends and trims fail with
+    /// [ErrorCode#STREAM_DELETED]. The stream need not have events.
+    public Trim tombstone() {
+        message.setTombstone(io.ridgeline.api.v1.Trim.Tombstone.getDefaultInstance());
+        return this;
+    }
+
+    /// Trims only if the stream is in this state.
+    public Trim expect(Expect expect) {
+        request.expect(expect);
+        return this;
+    }
+
     private static long requireNotNegative(long number) {
         if (number < 0) {
             throw new IllegalArgumentException(number + " is below 0");
@@ -56,7 +69,7 @@ public final class Trim {
     /// Sends the trim and waits until it is on stable storage. Fails like [Append#send].
     ///
     /// @return the position of the trim, which other clients can pass to [Read#atLeast]
-    /// @throws IllegalStateException without [#upTo] or [#keepLast]
+    /// @throws IllegalStateException without [#upTo], [#keepLast] or [#tombstone]
     public Position send() {
         return request().send().position();
     }
@@ -69,8 +82,8 @@ public final class Trim {
     }
 
     private Append request() {
-        if (!message.hasUpToVersion() && !message.hasKeepLast()) {
-            throw new IllegalStateException("a trim needs upTo() or keepLast()");
+        if (!message.hasUpToVersion() && !message.hasKeepLast() && !message.hasTombstone()) {
+            throw new IllegalStateException("a trim needs upTo(), keepLast() or tombstone()");
         }
         return request.trim(message.build());
     }

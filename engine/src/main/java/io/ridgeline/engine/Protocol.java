@@ -32,6 +32,9 @@ public final class Protocol {
     /// The first version with commit times in the log, and with closed times.
     public static final int COMMIT_TIMES = 6;
 
+    /// The first version with tombstones, and with conditions that ignore trimmed events.
+    public static final int TOMBSTONES = 6;
+
     /// The supported versions. A release that raises the highest one keeps the one before, so that
     /// nodes can be upgraded one after the other.
     public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 6);

@@ -16,12 +16,14 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.restassured.RestAssured;
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AwaitGroupRequest;
@@ -30,6 +32,7 @@ import io.ridgeline.api.v1.DeleteGroupRequest;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetGroupRequest;
+import io.ridgeline.api.v1.GetRoutingRequest;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.api.v1.ParkedSelection;
 import io.ridgeline.api.v1.ReadStreamRequest;
@@ -59,10 +62,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -562,6 +567,59 @@ class AccessMatrixIT {
                     .hasMessageContaining("ridgeline.auth.allow=limited-operators")
                     .message()
                     .doesNotContain(FOREIGN);
+        }
+    }
+
+    @Test
+    void metadataHasTheRightsOfItsStreamAndATombstoneThoseOfATrim() {
+        try (RidgelineClient all = client(admin);
+                RidgelineClient client = client(add("writer", true))) {
+            all.append("$$" + FOREIGN).event("$metadata", "{}").send();
+            client.append("$$" + OWN + "1").event("$metadata", "{}").send();
+
+            assertThat(client.read(Source.all()).linearizable().type("$metadata").stream())
+                    .map(RecordedEvent::stream)
+                    .containsExactly("$$" + OWN + "1");
+            assertThatThrownBy(() -> client.read(Source.stream("$$" + FOREIGN)).first())
+                    .isInstanceOf(AccessDeniedException.class);
+            assertThatThrownBy(client.append("$$" + FOREIGN).event("$metadata", "{}")::send)
+                    .isInstanceOf(AccessDeniedException.class);
+            assertThatThrownBy(client.trim(OWN + "1").tombstone()::send)
+                    .isInstanceOf(AccessDeniedException.class);
+        }
+    }
+
+    @Test
+    void aUserNameAndItsTokenWorkAsBasicAuthenticationOnlyForGrpc() throws Exception {
+        assertThat(basicLogin("root:" + admin.token())).isEqualTo(Status.Code.OK);
+        for (String wrong :
+                List.of("other:" + admin.token(), "root:changeit", "root:", admin.token())) {
+            assertThat(basicLogin(wrong)).isEqualTo(Status.Code.UNAUTHENTICATED);
+        }
+        RestAssured.given()
+                .port(node.managementPort())
+                .header("Authorization", basic("root:" + admin.token()))
+                .get("/q/metrics")
+                .then()
+                .statusCode(401);
+    }
+
+    private static String basic(String login) {
+        return "Basic "
+                + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static Status.Code basicLogin(String login) {
+        Metadata headers = new Metadata();
+        headers.put(
+                Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), basic(login));
+        try {
+            EventStoreGrpc.newBlockingStub(node.channel())
+                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                    .getRouting(GetRoutingRequest.getDefaultInstance());
+            return Status.Code.OK;
+        } catch (StatusRuntimeException e) {
+            return e.getStatus().getCode();
         }
     }
 

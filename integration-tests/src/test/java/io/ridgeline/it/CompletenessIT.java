@@ -396,6 +396,29 @@ class CompletenessIT {
 
     @Test
     @Order(Order.DEFAULT + 2)
+    void theMetadataOfAStreamIsExportedAndImported() throws IOException {
+        assertThat(
+                        atTarget(
+                                        "append",
+                                        "$$described",
+                                        "--type",
+                                        "$metadata",
+                                        "--data",
+                                        "{\"owner\":1}")
+                                .exit())
+                .isZero();
+        String exported = atTarget("read", "--stream", "$$described").out();
+        Path file =
+                Files.writeString(
+                        folder.resolve("metadata"), exported.replace("described", "copied"));
+
+        assertTally(atTarget("import", file.toString()), 1, 1);
+        assertThat(atTarget("read", "--stream", "$$copied").json().get("data"))
+                .hasToString("{\"owner\":1}");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 2)
     void aRuleForAPrefixMayLackItsStar() {
         assertThat(atTarget("schema", "compatibility", "orders.", "none").err())
                 .contains("'orders.*'");

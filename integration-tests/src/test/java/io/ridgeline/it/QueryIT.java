@@ -25,6 +25,7 @@ import io.ridgeline.client.StreamRange;
 import io.ridgeline.client.Subscription;
 import io.ridgeline.client.SubscriptionBuilder;
 import io.ridgeline.client.Trim;
+import io.ridgeline.client.VersionConflictException;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
@@ -405,6 +406,74 @@ class QueryIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aTombstoneDeletesAStreamForGood(int node) {
+        coordinateAt(node);
+        Append first = appendMany("a", 3);
+        first.send();
+        appendMany("b", 1).send();
+        List<String> got = new CopyOnWriteArrayList<>();
+        try (RidgelineClient reader = connect(node);
+                Subscription live = collect(reader.subscribe(Source.stream("a", key)), got)) {
+            awaitNames(got, "a0", "a1", "a2");
+            Trim tombstone = trim("a").tombstone();
+            assertThatThrownBy(trim("a").tombstone().expect(Expect.version(1))::send)
+                    .isInstanceOf(VersionConflictException.class);
+            assertThat(tombstone.send()).isEqualTo(tombstone.send());
+            trim("unused").tombstone().send();
+
+            assertThat(first.send().isDuplicate()).isTrue();
+            assertRefused(ErrorCode.STREAM_DELETED, appendMany("a", 1).expect(Expect.version(2)));
+            assertRefused(
+                    ErrorCode.STREAM_DELETED, appendMany("b", 1).stream("unused").event("T", "{}"));
+            assertRefused(
+                    ErrorCode.STREAM_DELETED, append("$$a", EventData.json("$metadata", "{}")));
+            assertThatThrownBy(
+                            client.appendAcross(
+                                            client.append("other" + key).event("T", "{}"),
+                                            appendMany("a", 1))
+                                    ::send)
+                    .hasMessageContaining("was deleted for good");
+            assertThat(names(reader.read(Source.stream("a", key)))).isEmpty();
+            assertThat(names(reader.read(Source.stream("a", key)).backward())).isEmpty();
+            assertThat(names(reader.read(Source.all()))).containsExactly("b0");
+            assertThat(reader.range("a", key)).isEqualTo(new StreamRange(3, 2));
+            assertThat(
+                            List.of(
+                                    reader.isDeleted("a", key),
+                                    reader.isDeleted("unused", key),
+                                    reader.isDeleted("b", key)))
+                    .containsExactly(true, true, false);
+            assertThat(live.done()).isNotDone();
+        }
+        Cli cli = new Cli(folder, cluster.node(node).port());
+        assertThat(cli.json("trim", "b", "--partition-key", key, "--tombstone", "--yes"))
+                .hasToString("{\"deleted\":1,\"firstVersion\":1}");
+        assertThat(
+                        cli.run(
+                                        "subscribe",
+                                        "--stream",
+                                        "b",
+                                        "--partition-key",
+                                        key,
+                                        "--until-live")
+                                .exit())
+                .isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void anEmptiedStreamCanBeginAgain(int node) {
+        coordinateAt(node);
+        appendMany("a", 2).expect(Expect.empty()).send();
+        assertRefused(ErrorCode.VERSION_CONFLICT, appendMany("a", 1).expect(Expect.empty()));
+        trim("a").keepLast(0).expect(Expect.notEmpty()).send();
+        assertThatThrownBy(appendMany("a", 1).expect(Expect.notEmpty())::send)
+                .hasMessageContaining("has only trimmed events, expected not-empty");
+        assertThat(appendMany("a", 1).expect(Expect.empty()).send().lastVersion()).isEqualTo(2);
+    }
+
     @Test
     void aStreamContinuesAfterAllItsEventsWereTrimmed() {
         appendMany("a", 3).send();
@@ -438,11 +507,13 @@ class QueryIT {
         String secret = UUID.randomUUID().toString();
         EventData event = EventData.json("Secret", secret.repeat(4_000));
         AppendResult first = append("a", event).send();
+        append("closed", EventData.json("Secret", secret.repeat(100))).send();
         for (int i = 0; i < 12; i++) {
             append("a", EventData.json("Filler", "1".repeat(140_000))).send();
         }
         awaitOnDisk(secret, true);
         trim("a").keepLast(1).send();
+        trim("closed").tombstone().send();
         awaitOnDisk(secret, false);
 
         coordinateAt(2);
@@ -474,6 +545,9 @@ class QueryIT {
             new Cli(folder, restored.node(1).port()).json("restore", "backup", "--timeout", "60s");
             assertThat(names(reader.read(Source.all()))).containsExactly("a12");
             assertThat(reader.range("a", key)).isEqualTo(new StreamRange(12, 12));
+            assertRefused(
+                    ErrorCode.STREAM_DELETED,
+                    reader.append("closed").partitionKey(key).event("T", "{}"));
         }
     }
 

@@ -80,7 +80,8 @@ public final class AppendCommand extends ClientCommand {
             names = "--expect",
             paramLabel = "E",
             defaultValue = "any",
-            description = "any, none, exists, or the version of the stream's last event.")
+            description =
+                    "any, none, exists, or the version of the stream's last event. empty and not-empty are like none and exists, but ignore trimmed events.")
     String expect = "any";
 
     @Option(
@@ -157,10 +158,12 @@ public final class AppendCommand extends ClientCommand {
             case "any" -> Expect.any();
             case "none" -> Expect.noStream();
             case "exists" -> Expect.streamExists();
+            case "empty" -> Expect.empty();
+            case "not-empty" -> Expect.notEmpty();
             default -> {
                 if (!expect.matches("[0-9]{1,18}")) {
                     throw usage(
-                            "--expect must be any, none, exists or a version from 0: '"
+                            "--expect must be any, none, exists, empty, not-empty or a version from 0: '"
                                     + expect
                                     + "'");
                 }

@@ -3,6 +3,7 @@ package io.ridgeline.cli.events;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.output.UserError;
+import io.ridgeline.client.Expect;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.StreamRange;
 import java.util.Map;
@@ -34,13 +35,19 @@ public final class TrimCommand extends ClientCommand {
     @Option(names = "--keep-last", paramLabel = "N", description = "The number of events to keep.")
     long keepLast = -1;
 
+    @Option(
+            names = "--tombstone",
+            description = "Delete all events, and refuse appends to the stream for good.")
+    boolean tombstone;
+
     @Option(names = "--yes", description = "Do not ask.")
     boolean yes;
 
     @Override
     public Integer call() {
-        if ((upTo < 0) == (keepLast < 0)) {
-            throw usage("one of --up-to and --keep-last is needed, with a number from 0");
+        if (tombstone ? upTo >= 0 || keepLast >= 0 : (upTo < 0) == (keepLast < 0)) {
+            throw usage(
+                    "one of --up-to and --keep-last is needed, with a number from 0, or else --tombstone");
         }
         try (RidgelineClient client = connect()) {
             StreamRange before = client.range(stream, partitionKey);
@@ -49,6 +56,9 @@ public final class TrimCommand extends ClientCommand {
                         "NOT_FOUND",
                         "stream '" + stream + "' has no events; check its name and --partition-key",
                         Map.of("stream", stream));
+            }
+            if (tombstone) {
+                return close(client, before);
             }
             // A fixed version, so that exactly the events in the question are deleted.
             long last =
@@ -71,6 +81,29 @@ public final class TrimCommand extends ClientCommand {
                     "%,d events; the stream begins at version %d".formatted(deleted, firstVersion),
                     new JsonFields().put("deleted", deleted).put("firstVersion", firstVersion));
         }
+        return 0;
+    }
+
+    private int close(RidgelineClient client, StreamRange before) {
+        if (!client.isDeleted(stream, partitionKey)) {
+            if (!yes) {
+                requireConsent(
+                        "delete all %,d events of '%s', and close it for good"
+                                .formatted(before.count(), stream),
+                        "nothing was deleted");
+            }
+            client.trim(stream)
+                    .partitionKey(partitionKey)
+                    .tombstone()
+                    .expect(Expect.version(before.lastVersion()))
+                    .send();
+        }
+        print(
+                "deleted",
+                "%,d events; the stream is closed for good".formatted(before.count()),
+                new JsonFields()
+                        .put("deleted", before.count())
+                        .put("firstVersion", before.lastVersion() + 1));
         return 0;
     }
 }

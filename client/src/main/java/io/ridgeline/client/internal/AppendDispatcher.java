@@ -410,7 +410,7 @@ public final class AppendDispatcher {
                             pending.isLastingConflict(
                                     failure.details().getOrDefault("stream", ""),
                                     failure.number("current_version", -1));
-                    case EVENT_ID_CONFLICT -> true;
+                    case EVENT_ID_CONFLICT, STREAM_DELETED -> true;
                     default -> false;
                 };
         return lasting ? failure : failure.with(Outcome.UNKNOWN);

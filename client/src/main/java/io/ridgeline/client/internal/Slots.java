@@ -4,6 +4,7 @@ import io.ridgeline.client.Source;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
 /// Maps partition keys to slots as the server does: the upper 16 bits of the key's XXH64 (UTF-8,
 /// seed 0). The code is repeated here because the server's modules need a newer Java version than
@@ -77,5 +78,11 @@ public final class Slots {
 
     private static long round(long accumulator, long input) {
         return Long.rotateLeft(accumulator + input * PRIME_2, 31) * PRIME_1;
+    }
+
+    /// {@return the default partition key of the metadata of a stream, which is that stream; null
+    /// for other names}
+    public static @Nullable String keyOfMetadata(String stream) {
+        return stream.startsWith("$$") ? stream.substring(2) : null;
     }
 }

@@ -7,11 +7,15 @@ import io.ridgeline.engine.query.QueryCursor;
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.engine.request.PartitionPosition;
 import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.state.Fork;
 import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.Search;
 import java.util.ArrayList;
@@ -54,11 +58,11 @@ final class ConditionCheck {
         this.paidAtNanos = context.now();
     }
 
-    /// {@return the answer for the first condition that does not hold, or cannot be checked; null
-    /// if all hold}
+    /// {@return the answer for a tombstone, or else for the first condition that does not hold or
+    /// cannot be checked; null if all hold}
     @Nullable AppendResult check(ExecuteTransaction request) {
         List<AppendCondition> conditions = request.conditions();
-        AppendResult result = null;
+        AppendResult result = checkTombstones(request.transaction());
         examined = 0;
         for (int i = 0; i < conditions.size() && result == null; i++) {
             result =
@@ -78,9 +82,32 @@ final class ConditionCheck {
         return Math.max(0, paidAtNanos - context.now());
     }
 
+    /// Nothing is written to a stream or its metadata after its tombstone (X6).
+    private @Nullable AppendResult checkTombstones(Transaction transaction) {
+        List<StreamKey> written =
+                transaction.isTrim()
+                        ? List.of(Trim.of(transaction).stream())
+                        : transaction.streams();
+        for (int i = 0; i < written.size(); i++) {
+            StreamKey stream = written.get(i);
+            if (MetadataStreams.isMetadata(stream.stream())) {
+                stream =
+                        new StreamKey(
+                                stream.partitionKey(), MetadataStreams.subjectOf(stream.stream()));
+            }
+            if (log.ancestry().isDeleted(stream)) {
+                return new AppendResult.StreamDeleted(context.partition(), stream);
+            }
+        }
+        return null;
+    }
+
     private @Nullable AppendResult check(StreamCondition condition) {
         long last = log.ancestry().lastVersion(condition.stream());
-        return condition.expect().holdsFor(last)
+        boolean countsAsEmpty =
+                condition.expect().ignoresTrimmed()
+                        && log.ancestry().firstVersion(condition.stream()) > last;
+        return condition.expect().holdsFor(countsAsEmpty ? -1 : last)
                 ? null
                 : new AppendResult.VersionConflict(
                         context.partition(), condition.stream(), condition.expect(), last);

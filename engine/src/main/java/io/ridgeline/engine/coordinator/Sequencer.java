@@ -151,9 +151,12 @@ public final class Sequencer {
         return true;
     }
 
-    /// {@return the first version that remains after a trim} It is never beyond the end of the
-    /// stream (X1), and never falls (X2).
+    /// {@return the first version that remains after a trim} It is never beyond the end of a stream
+    /// that goes on (X1), and never falls (X2).
     private long firstVersionAfter(Trim trim) {
+        if (trim.isTombstone()) {
+            return Trim.DELETED;
+        }
         StreamKey stream = trim.stream();
         long deletable = log.ancestry().lastVersion(stream) - trim.keepLast();
         long requested = Math.min(trim.lastVersion(), deletable) + 1;

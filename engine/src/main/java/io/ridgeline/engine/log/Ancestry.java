@@ -11,6 +11,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.Search;
@@ -145,6 +146,17 @@ public final class Ancestry {
             }
         }
         return 0;
+    }
+
+    /// {@return whether a stream has a tombstone} Only a stream with trims costs a read.
+    public boolean isDeleted(StreamKey stream) {
+        for (ReplicaLog each : logsOf(stream.partitionKey())) {
+            if (each.reader().mayHaveTrims()
+                    && each.storage().lastVersion(Trim.streamOf(stream)) >= 0) {
+                return each.firstVersion(stream, each.lastIndex()) == Trim.DELETED;
+            }
+        }
+        return false;
     }
 
     /// {@return false if [#find] would find none of a transaction's events}

@@ -146,6 +146,10 @@ final class AppendResultCodec {
                         out.varint(aborted.epoch());
                         yield 21;
                     }
+                    case AppendResult.StreamDeleted deleted -> {
+                        NodeMessageCodec.stream(deleted.stream(), out);
+                        yield 22;
+                    }
                 };
         out.u8At(start, kind);
     }
@@ -211,6 +215,7 @@ final class AppendResultCodec {
             case 19 -> new Prepared(partition, PartitionMessageCodec.lastTime(in));
             case 20 -> new Released(partition);
             case 21 -> new Aborted(partition, in.small(), in.size());
+            case 22 -> new AppendResult.StreamDeleted(partition, NodeMessageCodec.stream(in));
             default -> throw new MalformedDataException("result of kind " + kind);
         };
     }

@@ -50,6 +50,8 @@ final class NodeMessageCodec {
     private static final int NO_STREAM = 1;
     private static final int EXISTS = 2;
     private static final int EXACT = 3;
+    private static final int EMPTY = 4;
+    private static final int NOT_EMPTY = 5;
 
     // An unknown kind of condition is refused, never ignored.
     private static final int STREAM_CONDITION = 1;
@@ -339,6 +341,8 @@ final class NodeMessageCodec {
             case Expectation.Any _ -> out.u8(ANY);
             case Expectation.NoStream _ -> out.u8(NO_STREAM);
             case Expectation.StreamExists _ -> out.u8(EXISTS);
+            case Expectation.Empty _ -> out.u8(EMPTY);
+            case Expectation.NotEmpty _ -> out.u8(NOT_EMPTY);
             case Expectation.ExactVersion(long version) -> {
                 out.u8(EXACT);
                 out.varint(version);
@@ -352,6 +356,8 @@ final class NodeMessageCodec {
             case ANY -> new Expectation.Any();
             case NO_STREAM -> new Expectation.NoStream();
             case EXISTS -> new Expectation.StreamExists();
+            case EMPTY -> new Expectation.Empty();
+            case NOT_EMPTY -> new Expectation.NotEmpty();
             case EXACT -> new Expectation.ExactVersion(in.size());
             default -> throw new MalformedDataException("expectation of kind " + kind);
         };

@@ -90,6 +90,14 @@ public sealed interface AppendResult {
         }
     }
 
+    /// The request writes to a stream that has a confirmed tombstone, or to its metadata.
+    record StreamDeleted(PartitionId partition, StreamKey stream) implements AppendResult {
+        @Override
+        public Certainty certainty() {
+            return Certainty.DECIDED;
+        }
+    }
+
     /// A [QueryCondition] did not hold. Names the first confirmed event that matches.
     record QueryConflict(
             PartitionId partition,

@@ -5,6 +5,7 @@ import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -103,6 +104,9 @@ public final class ExecuteTransaction {
 
     /// {@return the protocol version that a node needs to understand the request}
     public int neededVersion() {
+        if (needsTombstones()) {
+            return Protocol.TOMBSTONES;
+        }
         if (step != null) {
             return Protocol.LOCKS;
         }
@@ -115,6 +119,15 @@ public final class ExecuteTransaction {
             }
         }
         return Protocol.VERSIONS.min();
+    }
+
+    private boolean needsTombstones() {
+        for (AppendCondition condition : conditions) {
+            if (condition instanceof StreamCondition stream && stream.expect().ignoresTrimmed()) {
+                return true;
+            }
+        }
+        return transaction.isTrim() && Trim.of(transaction).isTombstone();
     }
 
     /// Answers the request.

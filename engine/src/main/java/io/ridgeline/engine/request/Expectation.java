@@ -8,6 +8,11 @@ public sealed interface Expectation {
     /// @param lastVersion the last version of the stream; −1 if it has no events
     boolean holdsFor(long lastVersion);
 
+    /// {@return whether a stream counts as one without events if all of them are trimmed}
+    default boolean ignoresTrimmed() {
+        return this instanceof Empty || this instanceof NotEmpty;
+    }
+
     /// Any state.
     record Any() implements Expectation {
         @Override
@@ -26,6 +31,22 @@ public sealed interface Expectation {
 
     /// The stream has events.
     record StreamExists() implements Expectation {
+        @Override
+        public boolean holdsFor(long lastVersion) {
+            return lastVersion >= 0;
+        }
+    }
+
+    /// The stream has no events, or all of them are trimmed.
+    record Empty() implements Expectation {
+        @Override
+        public boolean holdsFor(long lastVersion) {
+            return lastVersion < 0;
+        }
+    }
+
+    /// The stream has an event that is not trimmed.
+    record NotEmpty() implements Expectation {
         @Override
         public boolean holdsFor(long lastVersion) {
             return lastVersion >= 0;

@@ -130,6 +130,7 @@ public final class TransactionDriver {
                     AppendResult.StepResult _,
                     AppendResult.VersionConflict _,
                     AppendResult.QueryConflict _,
+                    AppendResult.StreamDeleted _,
                     AppendResult.EventIdConflict _,
                     AppendResult.ConditionTooWide _,
                     AppendResult.PositionInvalid _,

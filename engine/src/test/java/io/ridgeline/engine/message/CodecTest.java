@@ -253,6 +253,7 @@ class CodecTest {
         }
         Stream.of(
                         new AppendResult.QueryConflict(P, 1, 40, new UUID(3, 4), "s", 5, "T"),
+                        new AppendResult.StreamDeleted(P, new StreamKey("k", "s")),
                         new AppendResult.ConditionTooWide(P, -1),
                         new AppendResult.PositionInvalid(P),
                         new AppendResult.UpgradeRequired(P, 3),

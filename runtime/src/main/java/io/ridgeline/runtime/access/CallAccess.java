@@ -74,8 +74,7 @@ public final class CallAccess {
 
     /// {@return whether the call may see an event}
     public boolean canSee(Events event) {
-        return !InternalStreams.contains(event.stream())
-                && StreamPrefixes.match(user.streamPrefixes(), event);
+        return !InternalStreams.contains(event.stream()) && user.mayAccess(event.stream());
     }
 
     /// {@return whether the call may see a stream}

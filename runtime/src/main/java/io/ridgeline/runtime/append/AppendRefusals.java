@@ -31,6 +31,12 @@ public final class AppendRefusals {
                     throw new IllegalArgumentException("no error for clients: " + result);
             case AppendResult.VersionConflict conflict -> of(conflict);
             case AppendResult.QueryConflict conflict -> of(conflict);
+            case AppendResult.StreamDeleted deleted ->
+                    Refusal.of(
+                                    ErrorCode.STREAM_DELETED,
+                                    "stream \"%s\" was deleted for good; use another name"
+                                            .formatted(deleted.stream().stream()))
+                            .with("stream", deleted.stream().stream());
             case AppendResult.ConditionTooWide refused ->
                     Refusal.of(
                                     ErrorCode.CONDITION_TOO_WIDE,
@@ -114,14 +120,16 @@ public final class AppendRefusals {
         long current = conflict.currentVersion();
         String expected = text(conflict.expected());
         String hint = conflict.expected() instanceof Expectation.NoStream ? TRIMMED_HINT : "";
+        String state =
+                current < 0
+                        ? "has no events"
+                        : conflict.expected() instanceof Expectation.NotEmpty
+                                ? "has only trimmed events"
+                                : "is at version " + current;
         return Refusal.of(
                 ErrorCode.VERSION_CONFLICT,
                 "stream \"%s\" %s, expected %s; read it and decide again%s"
-                        .formatted(
-                                stream,
-                                current < 0 ? "has no events" : "is at version " + current,
-                                expected,
-                                hint),
+                        .formatted(stream, state, expected, hint),
                 Map.of(
                         "stream",
                         stream,
@@ -161,6 +169,8 @@ public final class AppendRefusals {
             case Expectation.Any any -> "any";
             case Expectation.NoStream none -> "none";
             case Expectation.StreamExists exists -> "exists";
+            case Expectation.Empty _ -> "empty";
+            case Expectation.NotEmpty _ -> "not-empty";
             case Expectation.ExactVersion exact -> Long.toString(exact.version());
         };
     }

@@ -15,6 +15,7 @@ import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Trim;
 import org.jspecify.annotations.Nullable;
 
 /// Answers a `GetBoundsRequest`.
@@ -84,8 +85,12 @@ final class BoundsReading implements Reading {
             GetBoundsResponse.Builder bounds) {
         if (!received.getStream().isEmpty()) {
             StreamKey stream = new StreamKey(received.getPartitionKey(), received.getStream());
-            bounds.setFirstVersion(ofKey.firstVersion(stream, end.index()))
-                    .setNextVersion(ofKey.nextVersion(stream, end.index()));
+            long first = ofKey.firstVersion(stream, end.index());
+            long next = ofKey.nextVersion(stream, end.index());
+            boolean isDeleted = first == Trim.DELETED;
+            bounds.setFirstVersion(isDeleted ? next : first)
+                    .setNextVersion(next)
+                    .setDeleted(isDeleted);
         }
         for (Partition ancestor : ofKey.ancestors()) {
             bounds.addAncestors(

@@ -7,6 +7,7 @@ import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
+import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
 import io.ridgeline.runtime.read.merge.MergeStart;
@@ -213,7 +214,8 @@ public final class ReadPlanner {
         if (stream.isEmpty()) {
             throw RefusedException.invalid("stream", "is empty");
         }
-        return new StreamKey(partitionKey.isEmpty() ? stream : partitionKey, stream);
+        return new StreamKey(
+                partitionKey.isEmpty() ? MetadataStreams.subjectOf(stream) : partitionKey, stream);
     }
 
     private static Direction direction(io.ridgeline.api.v1.Direction direction) {

@@ -4,6 +4,7 @@ import static io.ridgeline.api.v1.Tag.KEY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.Tag.VALUE_FIELD_NUMBER;
 
 import io.ridgeline.api.wire.ProtoReader;
+import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.Tag;
@@ -12,9 +13,10 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.Predicate;
 
 /// Parses names: text of limited length without control characters. Names that begin with `$` are
-/// reserved for the system.
+/// reserved for the system, except for those of metadata.
 public final class NameParser {
     private static final int TAG_KEY_BYTES_MAX = 256;
     private static final int TAG_VALUE_BYTES_MAX = 1_024;
@@ -40,11 +42,21 @@ public final class NameParser {
     }
 
     public String stream() {
-        return recent(streams, "events.stream");
+        return recent(streams, "events.stream", MetadataStreams::isMetadata);
     }
 
     public String type() {
-        return recent(types, "events.type");
+        return recent(types, "events.type", MetadataStreams.TYPE::equals);
+    }
+
+    /// {@return the name of a stream, or of its metadata}
+    public String streamName(String field) {
+        return unreservedName(
+                field,
+                "ridgeline.limits.name-bytes",
+                bytesMax,
+                in.size(),
+                MetadataStreams::isMetadata);
     }
 
     /// {@return a stream id or a type}
@@ -76,7 +88,7 @@ public final class NameParser {
         return new Tag(key, value);
     }
 
-    private String recent(Recent recent, String field) {
+    private String recent(Recent recent, String field, Predicate<String> isAllowed) {
         int length = in.size();
         int from = in.position();
         if (length == recent.length
@@ -85,19 +97,22 @@ public final class NameParser {
             in.advance(length);
             return recent.text;
         }
-        recent.text = unreservedName(field, "ridgeline.limits.name-bytes", bytesMax, length);
+        recent.text =
+                unreservedName(field, "ridgeline.limits.name-bytes", bytesMax, length, isAllowed);
         recent.from = from;
         recent.length = length;
         return recent.text;
     }
 
     private String name(String field, String limit, int max) {
-        return unreservedName(field, limit, max, in.size());
+        return unreservedName(field, limit, max, in.size(), _ -> false);
     }
 
-    private String unreservedName(String field, String limit, int max, int length) {
+    /// @param isAllowed accepts the reserved names that the field may have
+    private String unreservedName(
+            String field, String limit, int max, int length, Predicate<String> isAllowed) {
         String name = text(field, limit, max, length);
-        if (!name.isEmpty() && name.charAt(0) == '$') {
+        if (!name.isEmpty() && name.charAt(0) == '$' && !isAllowed.test(name)) {
             throw RefusedException.invalid(
                     field,
                     "\""

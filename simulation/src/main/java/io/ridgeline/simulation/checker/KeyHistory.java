@@ -135,6 +135,7 @@ public final class KeyHistory {
                                         events.get((int) conflict.version()),
                                         conflict.partition(),
                                         conflict.sequence());
+                case AppendResult.StreamDeleted _ -> firstVersion == Trim.DELETED;
                 case AppendResult.PositionInvalid _, AppendResult.EventIdConflict _ -> false;
                 default -> true;
             };
@@ -245,10 +246,14 @@ public final class KeyHistory {
                 return;
             }
             Trim trim = Trim.of(write.content);
+            require(firstVersion != Trim.DELETED, "tombstones are final", entry + " trims " + name);
             firstVersion =
-                    Math.max(
-                            firstVersion,
-                            Math.min(trim.lastVersion(), lastVersion() - trim.keepLast()) + 1);
+                    trim.isTombstone()
+                            ? Trim.DELETED
+                            : Math.max(
+                                    firstVersion,
+                                    Math.min(trim.lastVersion(), lastVersion() - trim.keepLast())
+                                            + 1);
             require(
                     kept == firstVersion,
                     "trims delete what they name",
@@ -270,6 +275,7 @@ public final class KeyHistory {
         write.onChosen.run();
         write.chosen = entry;
         if (!transaction.isTrim()) {
+            require(firstVersion != Trim.DELETED, "tombstones are final", write + " is chosen");
             require(
                     transaction.firstVersion(0) == events.size(),
                     "gapless versions",
@@ -284,7 +290,7 @@ public final class KeyHistory {
 
     /// Readers of an ancestor must not see the events of an acknowledged trim (E12).
     private void requireTrimmedEverywhere(long kept) {
-        for (int version = 0; version < kept; version++) {
+        for (int version = 0; version < Math.min(kept, events.size()); version++) {
             PartitionId partition = events.get(version).partition();
             require(
                     firstVersions.getOrDefault(partition, 0L) > version,

@@ -5,6 +5,7 @@ import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.Certainty;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.NewEvent;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Entry;
@@ -122,6 +123,15 @@ public final class Operation {
     /// {@return whether it is a trim}
     public boolean isTrim() {
         return content.isTrim();
+    }
+
+    /// {@return the streams whose tombstones must stop it}
+    List<StreamKey> closingStreams() {
+        return (isTrim() ? List.of(Trim.of(content).stream()) : content.streams())
+                .stream()
+                        .map(stream ->
+                                new StreamKey(partitionKey, stream.stream().replace("$$", "")))
+                        .toList();
     }
 
     boolean isStoredAs(Transaction stored) {

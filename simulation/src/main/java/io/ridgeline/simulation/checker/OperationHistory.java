@@ -9,6 +9,7 @@ import io.ridgeline.simulation.checker.Operation.Attempt;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.NewEvent;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Entry;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// All appends that clients have requested, with their answers, and the checks that compare them
@@ -106,6 +108,12 @@ public final class OperationHistory {
                     "refused means nothing happened",
                     meant + " was refused, but is chosen at " + entry.position());
         }
+        for (StreamKey stream : meant.closingStreams()) {
+            if (new QueryModel(before).isDeleted(stream, Long.MAX_VALUE)) {
+                throw new Violation(
+                        "tombstones are final", meant + " is chosen at " + entry.position());
+            }
+        }
         for (AppendCondition condition : meant.conditions()) {
             if (condition instanceof QueryCondition query) {
                 new QueryModel(before).requireHolds(meant, query, entry);
@@ -113,7 +121,7 @@ public final class OperationHistory {
             }
             StreamCondition on = (StreamCondition) condition;
             long version = before.lastVersion(on.stream(), Long.MAX_VALUE);
-            if (!on.expect().holdsFor(version)) {
+            if (!new QueryModel(before).holds(on, Long.MAX_VALUE)) {
                 throw new Violation(
                         "conditions hold",
                         "%s expects %s of stream %s, whose last version is %d, but is chosen at %s"
@@ -158,6 +166,13 @@ public final class OperationHistory {
                                 attempt.publishedIndex(),
                                 lastIndexWithout(operation, chosenIndex))) {
                     throw new Violation("conflicts are true", operation + " got " + conflict);
+                }
+            }
+            case AppendResult.StreamDeleted deleted -> {
+                if (operation.chosen() != null
+                        || !operation.closingStreams().contains(deleted.stream())
+                        || !new QueryModel(events).isDeleted(deleted.stream(), chosenIndex)) {
+                    throw new Violation("conflicts are true", operation + " got " + deleted);
                 }
             }
             case AppendResult.EventIdConflict conflict -> {
@@ -265,14 +280,16 @@ public final class OperationHistory {
             ChosenEvents events,
             long chosenIndex) {
         long version = conflict.currentVersion();
-        boolean hasCondition =
-                operation
-                        .conditions()
-                        .contains(new StreamCondition(conflict.stream(), conflict.expected()));
-        if (!hasCondition || conflict.expected().holdsFor(version)) {
+        StreamCondition condition = new StreamCondition(conflict.stream(), conflict.expected());
+        long until = lastIndexWithout(operation, chosenIndex);
+        boolean held =
+                conflict.expected().ignoresTrimmed()
+                        ? LongStream.rangeClosed(attempt.publishedIndex(), until)
+                                .allMatch(index -> new QueryModel(events).holds(condition, index))
+                        : conflict.expected().holdsFor(version);
+        if (!operation.conditions().contains(condition) || held) {
             throw new Violation("conflicts are true", operation + " got " + conflict);
         }
-        long until = lastIndexWithout(operation, chosenIndex);
         if (attempt.publishedIndex() > until
                 || !events.hadVersion(
                         conflict.stream(), version, attempt.publishedIndex(), until)) {

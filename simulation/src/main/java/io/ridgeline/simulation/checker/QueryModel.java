@@ -2,6 +2,7 @@ package io.ridgeline.simulation.checker;
 
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.QueryCondition;
+import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -10,6 +11,7 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.Search;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The obvious and slow meaning of queries and trims in the chosen log.
 public final class QueryModel {
@@ -57,6 +59,36 @@ public final class QueryModel {
             }
         }
         return found;
+    }
+
+    /// {@return whether a stream has a tombstone in the log up to an index}
+    boolean isDeleted(StreamKey stream, long lastIndex) {
+        return trimsOf(stream, lastIndex)
+                .anyMatch(entry -> Trim.of(entry.transaction()).isTombstone());
+    }
+
+    /// {@return whether a condition holds in the log up to an index}
+    boolean holds(StreamCondition condition, long lastIndex) {
+        long last = chosen.lastVersion(condition.stream(), lastIndex);
+        boolean isEmpty =
+                condition.expect().ignoresTrimmed()
+                        && trimsOf(condition.stream(), lastIndex)
+                                .anyMatch(entry -> {
+                                    Trim trim = Trim.of(entry.transaction());
+                                    return last <= trim.lastVersion()
+                                            && chosen.lastVersion(trim.stream(), entry.index())
+                                                            - last
+                                                    >= Math.max(0, trim.keepLast());
+                                });
+        return condition.expect().holdsFor(isEmpty ? -1 : last);
+    }
+
+    private Stream<Entry> trimsOf(StreamKey stream, long lastIndex) {
+        return chosen.transactions().stream()
+                .filter(entry ->
+                        entry.index() <= lastIndex
+                                && entry.transaction().isTrim()
+                                && Trim.of(entry.transaction()).stream().equals(stream));
     }
 
     /// Checks the condition of an operation that is about to be chosen as an entry.

@@ -4,10 +4,14 @@ import io.ridgeline.engine.query.QueryCursor;
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.Certainty;
+import io.ridgeline.engine.request.Expectation;
+import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.engine.request.PartitionPosition;
 import io.ridgeline.engine.request.QueryCondition;
+import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.simulation.checker.Operation;
+import io.ridgeline.simulation.checker.OperationHistory;
 import io.ridgeline.simulation.checker.QueryModel;
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.cluster.ClientRequests;
@@ -67,6 +71,11 @@ public final class QueryClient {
         StreamKey stream =
                 new StreamKey("context" + random.between(0, 1), "s" + random.between(0, 2));
         if (random.chance(0.15)) {
+            send(
+                    nearDeletion(partition, new StreamKey(stream.partitionKey(), "closing")),
+                    TRIES_MAX);
+            return;
+        } else if (random.chance(0.15)) {
             Trim trim =
                     random.chance(0.5)
                             ? new Trim(stream, random.between(0, 12), 0)
@@ -88,6 +97,35 @@ public final class QueryClient {
             cluster.queue()
                     .after(random.logUniform(1_000, TIMEOUT_NANOS), () -> send(append, TRIES_MAX));
         }
+    }
+
+    /// {@return a write to a stream that is often emptied, and one day gets a tombstone}
+    private Operation nearDeletion(PartitionId partition, StreamKey stream) {
+        OperationHistory history = cluster.checker().history();
+        return switch (random.between(0, 5)) {
+            case 0 -> history.add(partition, Trim.tombstone(stream), random.uuid());
+            case 1 -> history.add(partition, new Trim(stream, Long.MAX_VALUE, 0), random.uuid());
+            case 2 ->
+                    append(
+                            partition,
+                            new StreamKey(stream.partitionKey(), "$$" + stream.stream()),
+                            MetadataStreams.TYPE,
+                            List.of());
+            case 3 ->
+                    append(
+                            partition,
+                            stream,
+                            random.pick(TYPES),
+                            tags(),
+                            new StreamCondition(stream, new Expectation.NotEmpty()));
+            default ->
+                    append(
+                            partition,
+                            stream,
+                            random.pick(TYPES),
+                            tags(),
+                            new StreamCondition(stream, new Expectation.Empty()));
+        };
     }
 
     private Query.Item item() {

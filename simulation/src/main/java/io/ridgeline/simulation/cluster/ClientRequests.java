@@ -129,6 +129,7 @@ public final class ClientRequests {
             case AppendResult.PositionInvalid _ -> 20;
             case AppendResult.UpgradeRequired _ -> 21;
             case AppendResult.Locked _, AppendResult.StepResult _ -> 22;
+            case AppendResult.StreamDeleted _ -> 23;
         };
     }
 

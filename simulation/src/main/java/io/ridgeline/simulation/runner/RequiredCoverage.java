@@ -73,6 +73,7 @@ public final class RequiredCoverage {
                     "transaction.Committed",
                     "transaction.Failed",
                     "answer.QueryConflict",
+                    "answer.StreamDeleted",
                     "answer.UpgradeRequired",
                     "answer.EventIdConflict",
                     "answer.NotCoordinator",

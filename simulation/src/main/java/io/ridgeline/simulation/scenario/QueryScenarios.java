@@ -6,8 +6,11 @@ import static io.ridgeline.simulation.scenario.ScenarioDriver.require;
 import io.ridgeline.engine.query.QueryCursor;
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.Expectation;
+import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.engine.request.PartitionPosition;
 import io.ridgeline.engine.request.QueryCondition;
+import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.checker.QueryModel;
 import io.ridgeline.simulation.client.QueryClient;
@@ -81,7 +84,21 @@ final class QueryScenarios {
                 scenario(
                         "X5: a replica catches up with purged events",
                         QueryScenarios::purgedCatchUp,
-                        "PURGED_IS_HIDDEN"));
+                        "PURGED_IS_HIDDEN"),
+                scenario(
+                        "X6: writes race with a tombstone, and follow it after a takeover",
+                        QueryScenarios::tombstone,
+                        "TOMBSTONE_IS_FINAL",
+                        "TOMBSTONE_COVERS_METADATA",
+                        "TOMBSTONE_INCLUDES_TAIL"),
+                scenario(
+                        "X6: a tombstone is discarded",
+                        QueryScenarios::discardedTombstone,
+                        "DELETED_WHEN_CONFIRMED"),
+                scenario(
+                        "X7: a stream is emptied and continued",
+                        QueryScenarios::emptied,
+                        "EMPTY_IGNORES_TRIMMED"));
     }
 
     private static Scenario scenario(
@@ -268,6 +285,61 @@ final class QueryScenarios {
         driver.forceTakeover(copy);
         driver.run(0.5);
         write(copy, first);
+    }
+
+    private void tombstone() {
+        SimNode old = driver.startUpgraded();
+        Operation first = event();
+        Operation tombstone = newTombstone();
+        write(old, first);
+        driver.append(old, tombstone);
+        expect(AppendResult.StreamDeleted.class, old, event());
+        requireEverywhere(0);
+        SimNode next = driver.otherThan(old);
+        driver.forceTakeover(next);
+        driver.run(0.5);
+        write(old, first, tombstone);
+        StreamKey metadata = new StreamKey(STREAM.partitionKey(), "$$" + STREAM.stream());
+        for (Operation late :
+                List.of(
+                        event(),
+                        trim(0),
+                        newTombstone(),
+                        client.append(PARTITION, metadata, MetadataStreams.TYPE, List.of()))) {
+            expect(AppendResult.StreamDeleted.class, old, late);
+        }
+    }
+
+    private void discardedTombstone() {
+        SimNode old = driver.startUpgraded();
+        driver.isolate(old);
+        driver.append(old, newTombstone());
+        driver.append(old, event());
+        SimNode next = driver.otherThan(old);
+        driver.forceTakeover(next);
+        driver.run(0.5);
+        write(next, event());
+        driver.heal();
+        requireEverywhere(1);
+    }
+
+    private void emptied() {
+        SimNode node = driver.otherThan(driver.startUpgraded());
+        AppendCondition empty = new StreamCondition(STREAM, new Expectation.Empty());
+        AppendCondition notEmpty = new StreamCondition(STREAM, new Expectation.NotEmpty());
+        write(node, event(empty), event(notEmpty), trim(0));
+        expect(AppendResult.VersionConflict.class, node, event(empty));
+        write(node, trim(1));
+        expect(AppendResult.VersionConflict.class, node, event(notEmpty));
+        write(node, event(empty));
+        requireEverywhere(1);
+    }
+
+    private Operation newTombstone() {
+        return driver.cluster()
+                .checker()
+                .history()
+                .add(PARTITION, Trim.tombstone(STREAM), random.uuid());
     }
 
     private static Tag course(int number) {

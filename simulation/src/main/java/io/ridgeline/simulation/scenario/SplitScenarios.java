@@ -28,9 +28,11 @@ import io.ridgeline.simulation.cluster.SimCluster;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.plan.SyncMode;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Trim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +95,10 @@ final class SplitScenarios {
                         "E6: the decision of an aborted attempt arrives at a child",
                         SplitScenarios::lateDecision,
                         "CHILD_CONTINUES_EPOCHS"),
+                scenario(
+                        "X6: a tombstone reaches the ancestors, the children and transactions",
+                        SplitScenarios::tombstone,
+                        "TOMBSTONE_INCLUDES_ANCESTORS"),
                 scenario(
                         "E7: retries, conditions and trims after two splits and a merge",
                         SplitScenarios::generations,
@@ -269,6 +275,22 @@ final class SplitScenarios {
         append(y);
         expect(Appended.class, b, x.write(client.trim(x, 1)));
         driver.run(10);
+    }
+
+    private void tombstone() {
+        append(x);
+        List<PartitionId> children = finish(List.of(FIRST));
+        append(x);
+        expect(
+                Appended.class,
+                b,
+                x.write(Trim.tombstone(x.stream()).toTransaction(new UUID(1, 1), 0)));
+        finish(children);
+        expect(AppendResult.StreamDeleted.class, c, x.write(client.event(x)));
+        driver.<TransactionResult>awaitAnswer(
+                TransactionResult.Failed.class,
+                reply -> cluster.transactions().start(a, transfer(true), 2_000 * MILLI, reply));
+        append(y);
     }
 
     private void childBeforeParent() {

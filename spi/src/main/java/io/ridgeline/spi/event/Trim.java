@@ -12,14 +12,30 @@ import java.util.UUID;
 /// u64: the stream's *first version*, below which all events are deleted. The coordinator assigns
 /// it. It never falls, so only the last trim of a stream counts.
 ///
+/// A *tombstone* is a trim whose first version is [#DELETED]. Nothing is written to its stream
+/// afterwards.
+///
 /// @param stream the stream to trim
 /// @param lastVersion the last version to delete, from 0; may be beyond the end
-/// @param keepLast the number of the newest events to keep in any case, from 0
+/// @param keepLast the number of the newest events to keep in any case, from 0; −1 for a tombstone
 public record Trim(StreamKey stream, long lastVersion, long keepLast) {
     /// The type of the event.
     public static final String TYPE = "$trim";
 
+    /// The first version of a stream with a tombstone.
+    public static final long DELETED = Long.MAX_VALUE;
+
     private static final String STREAM_PREFIX = TYPE + "/";
+
+    /// {@return a request to delete all events of a stream, and to close it for good}
+    public static Trim tombstone(StreamKey stream) {
+        return new Trim(stream, Long.MAX_VALUE, -1);
+    }
+
+    /// {@return whether this is a [#tombstone]}
+    public boolean isTombstone() {
+        return keepLast < 0;
+    }
 
     /// {@return the stream that records the trims of a stream}
     public static StreamKey streamOf(StreamKey trimmed) {

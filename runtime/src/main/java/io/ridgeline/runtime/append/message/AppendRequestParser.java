@@ -12,6 +12,7 @@ import static io.ridgeline.runtime.refusal.RefusedException.invalid;
 
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.wire.ProtoReader;
+import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.engine.request.TransactionStep;
 import io.ridgeline.engine.transaction.MultiKeyTransaction;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -206,15 +207,17 @@ public final class AppendRequestParser {
             return Transaction.of(givenKey, read);
         }
         String stream = read.getFirst().stream();
+        String key = MetadataStreams.subjectOf(stream);
         for (NewEvent event : read) {
-            if (!event.stream().equals(stream)) {
+            if (!event.stream().equals(stream)
+                    && !MetadataStreams.subjectOf(event.stream()).equals(key)) {
                 throw invalid(
                         "partition_key",
                         "is needed for events of several streams, here \"%s\" and \"%s\""
                                 .formatted(stream, event.stream()));
             }
         }
-        return Transaction.of(stream, read);
+        return Transaction.of(key, read);
     }
 
     private ParsedAppend toParsedAppend(

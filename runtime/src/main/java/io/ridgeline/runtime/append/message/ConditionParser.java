@@ -5,7 +5,9 @@ import static io.ridgeline.api.v1.QueryCondition.AFTER_FIELD_NUMBER;
 import static io.ridgeline.api.v1.QueryCondition.CLUSTER_ID_FIELD_NUMBER;
 import static io.ridgeline.api.v1.QueryCondition.QUERY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.StreamCondition.ANY_FIELD_NUMBER;
+import static io.ridgeline.api.v1.StreamCondition.EMPTY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.StreamCondition.EXACT_VERSION_FIELD_NUMBER;
+import static io.ridgeline.api.v1.StreamCondition.NOT_EMPTY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.StreamCondition.NO_STREAM_FIELD_NUMBER;
 import static io.ridgeline.api.v1.StreamCondition.STREAM_EXISTS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.StreamCondition.STREAM_FIELD_NUMBER;
@@ -175,11 +177,13 @@ final class ConditionParser {
         Expectation expect = null;
         for (int field = in.field(); field != 0; field = in.field()) {
             switch (field) {
-                case STREAM_FIELD_NUMBER -> stream = names.name("conditions.stream.stream");
+                case STREAM_FIELD_NUMBER -> stream = names.streamName("conditions.stream.stream");
                 case ANY_FIELD_NUMBER -> expect = skipField(new Expectation.Any());
                 case NO_STREAM_FIELD_NUMBER -> expect = skipField(new Expectation.NoStream());
                 case STREAM_EXISTS_FIELD_NUMBER ->
                         expect = skipField(new Expectation.StreamExists());
+                case EMPTY_FIELD_NUMBER -> expect = skipField(new Expectation.Empty());
+                case NOT_EMPTY_FIELD_NUMBER -> expect = skipField(new Expectation.NotEmpty());
                 case EXACT_VERSION_FIELD_NUMBER -> {
                     long version = in.number();
                     if (version < 0) {

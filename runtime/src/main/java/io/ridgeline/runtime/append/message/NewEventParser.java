@@ -66,6 +66,10 @@ record NewEventParser(ProtoReader in, NameParser names, AppendLimits limits, lon
             }
         }
         check(place, id, stream, type, (long) data.remaining() + metadata.remaining());
+        if (stream.charAt(0) == '$' || type.charAt(0) == '$') {
+            MetadataCheck.require(
+                    stream, type, contentType.isEmpty() || contentType.equals(JSON), data);
+        }
         return new NewEvent(
                 java.util.Objects.requireNonNull(id),
                 stream,

@@ -166,6 +166,12 @@ public final class GroupSelection {
         given.getStreamPrefixesList().forEach(prefix -> parts.add("prefix " + prefix));
         given.getTypesList().forEach(type -> parts.add("type " + type));
         given.getTagsList().forEach(tag -> parts.add("tag " + tag.getKey() + "=" + tag.getValue()));
+        if (!given.getStreamPattern().isEmpty()) {
+            parts.add("streams like " + given.getStreamPattern());
+        }
+        if (!given.getTypePattern().isEmpty()) {
+            parts.add("types like " + given.getTypePattern());
+        }
         if (given.hasQuery()) {
             parts.add("query " + QueryParser.parse(given).items());
         }

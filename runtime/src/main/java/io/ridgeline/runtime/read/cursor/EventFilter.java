@@ -10,6 +10,7 @@ import io.ridgeline.spi.storage.Selection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +24,14 @@ public final class EventFilter {
     private final Set<Tag> tags;
     private final Query query;
     private final long createdFromMicros;
+    private final @Nullable Predicate<String> streamPattern;
+    private final @Nullable Predicate<String> typePattern;
 
     private EventFilter(Filter filter) {
         streamPrefixes = List.copyOf(filter.getStreamPrefixesList());
         query = QueryParser.parse(filter);
+        streamPattern = pattern("filter.stream_pattern", filter.getStreamPattern());
+        typePattern = pattern("filter.type_pattern", filter.getTypePattern());
         createdFromMicros =
                 filter.hasCreatedFromMicros() ? filter.getCreatedFromMicros() : Long.MIN_VALUE;
         types = new TreeSet<>(filter.getTypesList());
@@ -34,6 +39,10 @@ public final class EventFilter {
                 filter.getTagsList().stream()
                         .map(tag -> new Tag(tag.getKey(), tag.getValue()))
                         .collect(java.util.stream.Collectors.toUnmodifiableSet());
+    }
+
+    private static @Nullable Predicate<String> pattern(String field, String source) {
+        return source.isEmpty() ? null : NamePattern.compile(field, source);
     }
 
     public static EventFilter of(Filter filter) {
@@ -73,6 +82,8 @@ public final class EventFilter {
         return StreamPrefixes.match(streamPrefixes, event)
                 && event.createdMicros() >= createdFromMicros
                 && query.matches(event)
+                && (streamPattern == null || streamPattern.test(event.stream()))
+                && (typePattern == null || typePattern.test(event.type()))
                 && (types.isEmpty() || types.contains(event.type()))
                 && (tags.isEmpty()
                         || (event.tagCount() >= tags.size() && event.tags().containsAll(tags)));

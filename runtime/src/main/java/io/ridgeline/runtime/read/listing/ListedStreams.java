@@ -82,7 +82,7 @@ final class ListedStreams {
         while (event.next()) {
             if (event.streamPlace() == place) {
                 summary.setLastVersion(event.version())
-                        .setEvents(event.version() + 1 - firstVersion)
+                        .setEvents(Math.max(0, event.version() + 1 - firstVersion))
                         .setLastChangeMicros(event.createdMicros());
             }
         }

@@ -317,7 +317,7 @@ final class PostgresLog implements PartitionLog {
     @Override
     public void prefetch(Transaction transaction) {
         if (!recent.hasWholeLog()) {
-            bucket.prefetched().announce(partition, transaction);
+            bucket.prefetched().announce(partition, transaction, recent.mayHaveTrims());
         }
     }
 

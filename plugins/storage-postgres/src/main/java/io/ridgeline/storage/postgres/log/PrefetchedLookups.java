@@ -4,6 +4,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.storage.postgres.connection.Database;
 import io.ridgeline.storage.postgres.sql.StoredText;
 import java.sql.Connection;
@@ -55,10 +56,14 @@ final class PrefetchedLookups {
         this.database = database;
     }
 
-    void announce(PartitionId partition, Transaction transaction) {
-        transaction
-                .streams()
-                .forEach(stream -> announcedStreams.add(new StreamPlace(partition, stream)));
+    /// @param withTrims whether the streams' trims will be looked up, too, in search of tombstones
+    void announce(PartitionId partition, Transaction transaction, boolean withTrims) {
+        for (StreamKey stream : transaction.streams()) {
+            announcedStreams.add(new StreamPlace(partition, stream));
+            if (withTrims && !transaction.isTrim()) {
+                announcedStreams.add(new StreamPlace(partition, Trim.streamOf(stream)));
+            }
+        }
         Events events = transaction.events();
         while (events.next()) {
             announcedIds.add(new IdPlace(partition, events.id()));

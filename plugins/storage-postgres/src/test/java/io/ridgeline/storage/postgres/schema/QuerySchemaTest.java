@@ -9,6 +9,7 @@ import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Tag;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
@@ -302,17 +303,32 @@ class QuerySchemaTest {
     }
 
     @Test
-    void aPurgeContinuesAfterARestartAndShrinksTheRows() throws Exception {
+    void aTombstoneHidesAndPurgesAllEventsOfItsStream() throws Exception {
         append(300, 1_000);
-        log.append(TestEntries.trim(log, P, 1, new StreamKey("k", "s"), 299));
+        log.append(TestEntries.trim(log, P, 1, new StreamKey("k", "s"), Trim.DELETED));
         confirm();
-        reopen();
+        assertThat(number("SELECT count(*) FROM events")).isZero();
+        awaitPurge();
+        assertThat(number("SELECT count(*) FROM event_tag")).isZero();
+        assertThat(problems()).isEmpty();
+    }
+
+    private void awaitPurge() throws Exception {
         bucket.maintain();
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (number("SELECT count(waiting_since) FROM trimmed_stream") > 0) {
             assertThat(System.nanoTime() - deadline).as("time to purge").isNegative();
             Thread.sleep(20);
         }
+    }
+
+    @Test
+    void aPurgeContinuesAfterARestartAndShrinksTheRows() throws Exception {
+        append(300, 1_000);
+        log.append(TestEntries.trim(log, P, 1, new StreamKey("k", "s"), 299));
+        confirm();
+        reopen();
+        awaitPurge();
         assertThat(number("SELECT sum(pg_column_size(encoded)) FROM entry")).isLessThan(45_000);
         assertThat(number("SELECT count(*) FROM event_tag")).isEqualTo(2);
         assertThat(number("SELECT sum(length(data_bytes)) FROM events WHERE stream = 's'"))

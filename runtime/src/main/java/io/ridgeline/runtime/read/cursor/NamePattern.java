@@ -1,0 +1,103 @@
+package io.ridgeline.runtime.read.cursor;
+
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import java.util.function.Predicate;
+
+/// The regular expression of a filter. RE2 matches in linear time, so no pattern can hold up a
+/// node.
+///
+/// RE2 has no lookarounds, but clients of KurrentDB exclude names with a negative lookahead at the
+/// beginning. That one is matched separately.
+final class NamePattern {
+    private static final int LENGTH_MAX = 1_024;
+    private static final int PROGRAM_SIZE_MAX = 2_000;
+
+    /// RE2/J expands counted repetitions, so a short pattern could fill the heap before its size is
+    /// known.
+    private static final long EXPANSION_MAX = 200_000;
+
+    /// A counted repetition, with the end of a group before it, whose content may be repeated, too.
+    private static final Pattern COUNT =
+            Pattern.compile("(\\)|\\\\E)?\\{(?:\\d+,)?(\\d{1,4}),?\\}");
+
+    private static final String LOOKAHEAD = "^(?!";
+
+    /// Matches nowhere.
+    private static final String NOTHING = "\\b\\B";
+
+    private NamePattern() {}
+
+    /// {@return the test for a part of a name}
+    ///
+    /// @param field the request field, for the error message
+    /// @throws RefusedException if the pattern is not valid, or too large
+    static Predicate<String> compile(String field, String source) {
+        if (source.length() > LENGTH_MAX) {
+            throw new RefusedException(
+                    Refusal.tooLarge(field, "fixed", "characters", source.length(), LENGTH_MAX));
+        }
+        if (expansion(source) > EXPANSION_MAX) {
+            throw tooLarge(field);
+        }
+        try {
+            return source.startsWith(LOOKAHEAD)
+                    ? withLookahead(field, source)
+                    : finder(field, source);
+        } catch (PatternSyntaxException e) {
+            throw RefusedException.invalid(
+                    field,
+                    "is not valid in RE2, which has no backreferences, and no lookarounds but one ^(?!...) at the beginning: "
+                            + e.getDescription());
+        }
+    }
+
+    /// The lookahead ends at the first parenthesis that makes it a valid pattern.
+    private static Predicate<String> withLookahead(String field, String source) {
+        for (int end = source.indexOf(')'); end > 0; end = source.indexOf(')', end + 1)) {
+            Predicate<String> excluded;
+            try {
+                excluded = finder(field, "^(?:" + source.substring(LOOKAHEAD.length(), end + 1));
+            } catch (PatternSyntaxException _) {
+                continue;
+            }
+            // The lookahead belongs only to the first alternative of the rest.
+            String rest = source.substring(end + 1);
+            Predicate<String> all = finder(field, "^" + rest);
+            Predicate<String> otherAlternatives = finder(field, NOTHING + rest);
+            return name -> (excluded.test(name) ? otherAlternatives : all).test(name);
+        }
+        return finder(field, source);
+    }
+
+    private static Predicate<String> finder(String field, String source) {
+        Pattern pattern = Pattern.compile(source);
+        if (pattern.programSize() > PROGRAM_SIZE_MAX) {
+            throw tooLarge(field);
+        }
+        return name -> pattern.matcher(name).find();
+    }
+
+    /// {@return at least the length with all repetitions expanded, or some number above the limit}
+    private static long expansion(String source) {
+        long length = source.length();
+        int ofOneAtom = 1;
+        for (Matcher count = COUNT.matcher(source); length <= EXPANSION_MAX && count.find(); ) {
+            int times = Math.max(1, Integer.parseInt(count.group(2)));
+            if (count.group(1) == null) {
+                ofOneAtom = Math.max(ofOneAtom, times);
+            } else {
+                length *= times;
+            }
+        }
+        return length * ofOneAtom;
+    }
+
+    private static RefusedException tooLarge(String field) {
+        return RefusedException.invalid(
+                field, "is too large; use + or * instead of counted repetitions");
+    }
+}
