@@ -49,6 +49,7 @@
     <module>runtime</module>
     <module>deployment</module>
     <module>console</module>
+    <module>kurrentdb</module>
     <module>server</module>
     <module>benchmarks</module>
     <module>integration-tests</module>
@@ -317,6 +318,11 @@
       <dependency>
         <groupId>io.ridgeline</groupId>
         <artifactId>ridgeline-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ridgeline</groupId>
+        <artifactId>ridgeline-kurrentdb</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -99,6 +99,9 @@ public interface RidgelineConfig {
     /// The web console on the management port.
     Console console();
 
+    /// The gRPC protocol of KurrentDB on the client port.
+    Kurrentdb kurrentdb();
+
     /// Limits for requests and for what the node stores for clients.
     Limits limits();
 
@@ -224,6 +227,13 @@ public interface RidgelineConfig {
         /// those of that time, so keep it above the interval between backups.
         @WithDefault("2d")
         Duration history();
+    }
+
+    /// The gRPC protocol of KurrentDB.
+    interface Kurrentdb {
+        /// Whether this node serves the clients of KurrentDB.
+        @WithDefault("true")
+        boolean enabled();
     }
 
     /// The web console.

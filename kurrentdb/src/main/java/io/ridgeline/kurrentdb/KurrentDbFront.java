@@ -1,0 +1,94 @@
+package io.ridgeline.kurrentdb;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerServiceDefinition;
+import io.quarkus.grpc.api.ServerBuilderCustomizer;
+import io.quarkus.grpc.runtime.config.GrpcServerConfiguration;
+import io.ridgeline.kurrentdb.call.ClientErrors;
+import io.ridgeline.kurrentdb.call.FrontCall;
+import io.ridgeline.kurrentdb.call.KurrentMethod;
+import io.ridgeline.kurrentdb.discovery.Gossip;
+import io.ridgeline.kurrentdb.discovery.ServerFeatures;
+import io.ridgeline.runtime.local.LocalApi;
+import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.wire.ByteArrayMarshaller;
+import io.vertx.grpc.VertxServerBuilder;
+import jakarta.inject.Singleton;
+import java.util.HashMap;
+import java.util.Map;
+
+/// Adds the services of KurrentDB to the node's gRPC server.
+@Singleton
+final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder> {
+    private final Node node;
+    private final LocalApi api;
+
+    KurrentDbFront(Node node, LocalApi api) {
+        this.node = node;
+        this.api = api;
+    }
+
+    @Override
+    public void customize(GrpcServerConfiguration configuration, VertxServerBuilder server) {
+        boolean isEnabled = node.configuration().values().kurrentdb().enabled();
+        Map<String, ServerServiceDefinition.Builder> services = new HashMap<>();
+        for (KurrentMethod each : KurrentMethod.values()) {
+            services.computeIfAbsent(each.service(), ServerServiceDefinition::builder)
+                    .addMethod(
+                            describe(each.service(), each.method(), each.type()),
+                            isEnabled
+                                    ? (call, _) ->
+                                            FrontCall.start(
+                                                    call, node, api, front -> serve(each, front))
+                                    : refusing(
+                                            "this node does not serve clients of KurrentDB: ridgeline.kurrentdb.enabled is false"));
+        }
+        for (MissingService missing : MissingService.ALL) {
+            for (String method : missing.methods()) {
+                services.computeIfAbsent(missing.name(), ServerServiceDefinition::builder)
+                        .addMethod(
+                                describe(missing.name(), method, MethodType.UNKNOWN),
+                                refusing(missing.alternative()));
+            }
+        }
+        services.values().forEach(service -> server.addService(service.build()));
+    }
+
+    private void serve(KurrentMethod method, FrontCall call) {
+        switch (method) {
+            case GET_SUPPORTED_METHODS -> ServerFeatures.serve(call);
+            case GOSSIP -> Gossip.serve(call, node);
+            case READ, APPEND, BATCH_APPEND, DELETE, TOMBSTONE, APPEND_SESSION ->
+                    throw ClientErrors.unsupported("streams are not served");
+            case PERSISTENT_CREATE,
+                    PERSISTENT_UPDATE,
+                    PERSISTENT_DELETE,
+                    PERSISTENT_READ,
+                    PERSISTENT_GET_INFO,
+                    PERSISTENT_REPLAY_PARKED,
+                    PERSISTENT_LIST,
+                    PERSISTENT_RESTART_SUBSYSTEM ->
+                    throw ClientErrors.unsupported("use a consumer group");
+        }
+    }
+
+    /// The handlers parse the bytes, so that they can say why a message is malformed.
+    private static MethodDescriptor<byte[], byte[]> describe(
+            String service, String method, MethodType type) {
+        return MethodDescriptor.newBuilder(
+                        ByteArrayMarshaller.MARSHALLER, ByteArrayMarshaller.MARSHALLER)
+                .setFullMethodName(MethodDescriptor.generateFullMethodName(service, method))
+                .setType(type)
+                .build();
+    }
+
+    private static ServerCallHandler<byte[], byte[]> refusing(String message) {
+        return (call, _) -> {
+            ClientErrors.unsupported(message).refusal().end(call::close);
+            return new ServerCall.Listener<>() {};
+        };
+    }
+}

@@ -1,0 +1,94 @@
+package io.ridgeline.kurrentdb.discovery;
+
+import io.kurrent.dbclient.proto.gossip.GossipOuterClass.ClusterInfo;
+import io.kurrent.dbclient.proto.gossip.GossipOuterClass.EndPoint;
+import io.kurrent.dbclient.proto.gossip.GossipOuterClass.MemberInfo;
+import io.kurrent.dbclient.proto.gossip.GossipOuterClass.MemberInfo.VNodeState;
+import io.kurrent.dbclient.proto.shared.Shared;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.kurrentdb.call.FrontCall;
+import io.ridgeline.kurrentdb.event.EventIds;
+import io.ridgeline.runtime.context.RunningNode;
+import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.topology.Member;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Lists the nodes of the cluster for clients that choose one.
+///
+/// Every node accepts every call, but clients look for exactly one leader. So the node that is
+/// asked calls itself the leader, which spreads clients as evenly as they choose their seeds.
+public final class Gossip {
+    private static final long TICKS_PER_MILLI = 10_000;
+
+    private Gossip() {}
+
+    /// Serves `Read`. A node that cannot serve the client fails, so that it asks its next seed.
+    public static void serve(FrontCall call, Node node) {
+        call.request(Shared.Empty.parser());
+        RunningNode running = node.running();
+        if (running == null || !node.isReady()) {
+            throw new RefusedException(node.isStopping() ? Refusal.stopping() : Refusal.starting());
+        }
+        NodeId self = running.self().node();
+        if (isCutOff(running)) {
+            throw RefusedException.of(
+                    ErrorCode.QUORUM_UNAVAILABLE,
+                    "node "
+                            + self.name()
+                            + " reaches no coordinator of any partition; try another node");
+        }
+        // Unlike the advertised address, the one that the client has used works behind a proxy.
+        EndPoint own = endPointOf(Objects.requireNonNullElse(call.authority(), ""));
+        ClusterInfo.Builder cluster = ClusterInfo.newBuilder();
+        for (Member member : running.members()) {
+            NodeId each = member.node();
+            boolean isSelf = each.equals(self);
+            EndPoint address =
+                    isSelf && own != null ? own : endPointOf(running.clientAddress(each));
+            if (address != null) {
+                cluster.addMembers(
+                        MemberInfo.newBuilder()
+                                .setInstanceId(idOf(each))
+                                .setTimeStamp(System.currentTimeMillis() * TICKS_PER_MILLI)
+                                .setState(isSelf ? VNodeState.Leader : VNodeState.Follower)
+                                .setIsAlive(isSelf || running.isConnected(each))
+                                .setHttpEndPoint(address));
+            }
+        }
+        call.send(cluster.build());
+    }
+
+    private static boolean isCutOff(RunningNode running) {
+        return running.reachableMembers().size() <= running.members().size() / 2
+                && running.partitions().all().stream()
+                        .map(Partition::coordinator)
+                        .noneMatch(each ->
+                                each != null
+                                        && (each.equals(running.self().node())
+                                                || running.isConnected(each)));
+    }
+
+    private static Shared.UUID idOf(NodeId node) {
+        return EventIds.of(
+                UUID.nameUUIDFromBytes(node.name().getBytes(StandardCharsets.UTF_8)), false);
+    }
+
+    /// {@return the parts of HOST:PORT; null if the address is incomplete}
+    private static @Nullable EndPoint endPointOf(String address) {
+        int colon = address.lastIndexOf(':');
+        String port = address.substring(colon + 1);
+        return colon > 0 && port.matches("\\d{1,5}")
+                ? EndPoint.newBuilder()
+                        .setAddress(address.substring(0, colon))
+                        .setPort(Integer.parseInt(port))
+                        .build()
+                : null;
+    }
+}

@@ -1,0 +1,61 @@
+package io.ridgeline.kurrentdb.event;
+
+import io.kurrent.dbclient.proto.shared.Shared;
+import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.Uuids;
+import java.util.UUID;
+
+/// Translates UUIDs, which KurrentDB sends as text or as two numbers.
+public final class EventIds {
+    private static final int TEXT_LENGTH = 36;
+
+    private EventIds() {}
+
+    /// {@return the UUID in a message}
+    ///
+    /// @throws RefusedException if there is none
+    public static UUID parse(Shared.UUID id) {
+        return id.hasStructured()
+                ? new UUID(
+                        id.getStructured().getMostSignificantBits(),
+                        id.getStructured().getLeastSignificantBits())
+                : parse(id.getString());
+    }
+
+    /// {@return the UUID in a text}
+    ///
+    /// @throws RefusedException if it is not one
+    public static UUID parse(String text) {
+        // The JDK accepts shorter groups of digits, which would make different ids equal.
+        if (text.length() != TEXT_LENGTH) {
+            throw RefusedException.invalid(
+                    "id", "has %d characters, expected a UUID of 36".formatted(text.length()));
+        }
+        try {
+            return UUID.fromString(text);
+        } catch (IllegalArgumentException _) {
+            throw RefusedException.invalid("id", "\"" + text + "\" is not a UUID");
+        }
+    }
+
+    /// {@return the id of a stored event, in the form that the client has asked for}
+    public static Shared.UUID of(RecordedEvent event, boolean asText) {
+        return of(Uuids.parse("id", event.getId().asReadOnlyByteBuffer()), asText);
+    }
+
+    /// {@return a UUID in the form that the client has asked for}
+    public static Shared.UUID of(UUID id, boolean asText) {
+        Shared.UUID.Builder message = Shared.UUID.newBuilder();
+        if (asText) {
+            return message.setString(id.toString()).build();
+        }
+        return message.setStructured(
+                        Shared.UUID
+                                .Structured
+                                .newBuilder()
+                                .setMostSignificantBits(id.getMostSignificantBits())
+                                .setLeastSignificantBits(id.getLeastSignificantBits()))
+                .build();
+    }
+}

@@ -1,0 +1,97 @@
+package io.ridgeline.kurrentdb.event;
+
+import io.kurrent.dbclient.proto.shared.Shared;
+import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp;
+import io.ridgeline.api.v1.NewEvent;
+import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.Uuids;
+import java.util.Map;
+import java.util.UUID;
+
+/// Translates events. Data and custom metadata pass as they are; KurrentDB keeps the rest in a map
+/// of system metadata.
+public final class Events {
+    /// The media type of JSON, which the store keeps as an empty text.
+    public static final String JSON = "application/json";
+
+    /// The type of the events in a metadata stream.
+    public static final String METADATA_TYPE = "$metadata";
+
+    private static final String TYPE = "type";
+    private static final String CONTENT_TYPE = "content-type";
+    private static final String LINK_TYPE = "$>";
+    private static final long TICKS_PER_MICRO = 10;
+
+    private Events() {}
+
+    /// {@return the event to append for a proposed message, without its data and custom metadata}
+    ///
+    /// @throws RefusedException if the system metadata is incomplete, or the event is a link
+    public static NewEvent.Builder proposed(
+            StreamName stream, Shared.UUID id, Map<String, String> systemMetadata) {
+        return proposed(
+                stream,
+                EventIds.parse(id),
+                required(systemMetadata, TYPE),
+                required(systemMetadata, CONTENT_TYPE));
+    }
+
+    /// {@return an event to append, without its data and custom metadata}
+    ///
+    /// @throws RefusedException if it is a link
+    public static NewEvent.Builder proposed(
+            StreamName stream, UUID id, String type, String contentType) {
+        if (type.equals(LINK_TYPE)) {
+            throw RefusedException.invalid(
+                    "type",
+                    "Ridgeline has no links (\"$>\"); subscribe to $all with a filter, or append an"
+                            + " ordinary event that names the stream and revision");
+        }
+        return NewEvent.newBuilder()
+                .setId(Uuids.encode(id))
+                .setStream(stream.name())
+                .setType(type)
+                .setContentType(contentType);
+    }
+
+    private static String required(Map<String, String> systemMetadata, String key) {
+        String value = systemMetadata.get(key);
+        if (value == null) {
+            throw RefusedException.invalid("metadata", "an event has no \"" + key + "\"");
+        }
+        return value;
+    }
+
+    /// {@return the system metadata of a stored event} Its creation time is in units of 100 ns
+    /// since 1970.
+    public static Map<String, String> systemMetadata(RecordedEvent event) {
+        return Map.of(
+                TYPE,
+                event.getType(),
+                CONTENT_TYPE,
+                event.getContentType().isEmpty() ? JSON : event.getContentType(),
+                "created",
+                Long.toString(event.getCreatedMicros() * TICKS_PER_MICRO));
+    }
+
+    /// {@return a stored event as the result of a read} Both of its positions are its ordinal.
+    public static ReadResp toResponse(RecordedEvent event, boolean idAsText) {
+        return ReadResp.newBuilder()
+                .setEvent(
+                        ReadResp.ReadEvent.newBuilder()
+                                .setCommitPosition(event.getOrdinal())
+                                .setEvent(
+                                        ReadResp.ReadEvent.RecordedEvent.newBuilder()
+                                                .setId(EventIds.of(event, idAsText))
+                                                .setStreamIdentifier(
+                                                        StreamName.identifierOf(event.getStream()))
+                                                .setStreamRevision(event.getVersion())
+                                                .setCommitPosition(event.getOrdinal())
+                                                .setPreparePosition(event.getOrdinal())
+                                                .putAllMetadata(systemMetadata(event))
+                                                .setCustomMetadata(event.getMetadata())
+                                                .setData(event.getData())))
+                .build();
+    }
+}
