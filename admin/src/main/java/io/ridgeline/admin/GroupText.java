@@ -25,6 +25,12 @@ public final class GroupText {
             parts.add("type " + String.join(" or ", group.types()));
         }
         group.tags().forEach(tag -> parts.add("tag " + tag.key() + "=" + tag.value()));
+        if (!group.streamPattern().isEmpty()) {
+            parts.add("streams like " + group.streamPattern());
+        }
+        if (!group.typePattern().isEmpty()) {
+            parts.add("types like " + group.typePattern());
+        }
         if (group.hasQuery()) {
             parts.add("a query");
         }

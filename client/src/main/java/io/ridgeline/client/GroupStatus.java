@@ -89,6 +89,16 @@ public final class GroupStatus {
                 .toList();
     }
 
+    /// {@return the regular expression that the streams must match; empty for any}
+    public String streamPattern() {
+        return filter().getStreamPattern();
+    }
+
+    /// {@return the regular expression that the types must match; empty for any}
+    public String typePattern() {
+        return filter().getTypePattern();
+    }
+
     /// {@return whether its filter has a query}
     public boolean hasQuery() {
         return filter().hasQuery();

@@ -60,7 +60,7 @@ class LocalApiTest {
     @Test
     void pagesThatWaitForTheirCallerKeepTheirContent() throws Exception {
         List<String> written =
-                IntStream.range(0, 40).mapToObj(i -> (i + " ").repeat(40_000)).toList();
+                IntStream.range(0, 600).mapToObj(i -> (i + " ").repeat(1_000)).toList();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             threads.submit(() ->
                             written.forEach(data ->

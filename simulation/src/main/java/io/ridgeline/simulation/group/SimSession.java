@@ -169,7 +169,10 @@ final class SimSession implements Dispatcher.Host {
             if (generation == batch.generation()) {
                 events.subList(0, handled).forEach(groups.checker()::onAcknowledged);
             }
-            dispatcher.onAnswer(batch.id(), generation, handled, error, nextBatchEvents, now());
+            // Some failures are hopeless.
+            boolean parks = batch.id() % 7 == 0;
+            dispatcher.onAnswer(
+                    batch.id(), generation, handled, error, parks, nextBatchEvents, now());
             if (isLeaving == (generation == batch.generation())) {
                 throw new Violation(
                         "exactly the answers of other generations are refused",

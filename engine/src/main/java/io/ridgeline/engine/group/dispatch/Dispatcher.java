@@ -143,12 +143,14 @@ public final class Dispatcher {
     ///
     /// @param handled the number of events that were handled, from the first one on
     /// @param error null unless the next event has failed
+    /// @param parks whether that failure parks its stream, however many attempts are left
     /// @param nextBatchEvents 0 to keep the size of batches
     public void onAnswer(
             long batch,
             long generation,
             int handled,
             @Nullable String error,
+            boolean parks,
             int nextBatchEvents,
             long nowNanos) {
         DeliveryQueue.InFlight sent = ranges.queue().inFlight(batch);
@@ -158,7 +160,7 @@ public final class Dispatcher {
             end(Ending.INVALID_ANSWER);
         } else {
             batchEvents = nextBatchEvents > 0 ? nextBatchEvents : batchEvents;
-            ranges.onAnswer(batch, sent.events(), handled, error, nowNanos);
+            ranges.onAnswer(batch, sent.events(), handled, error, parks, nowNanos);
             // Parking a stream can end a catch-up that the ranges have waited for.
             mayHaveEvents |= error != null;
         }

@@ -228,7 +228,12 @@ final class MemberRanges {
     ///
     /// @param error null unless the event after the handled ones has failed
     void onAnswer(
-            long id, List<PendingEvent> events, int count, @Nullable String error, long nowNanos) {
+            long id,
+            List<PendingEvent> events,
+            int count,
+            @Nullable String error,
+            boolean parks,
+            long nowNanos) {
         queue.onAnswered(id);
         for (PendingEvent event : events.subList(0, count)) {
             queue.forget(event);
@@ -243,7 +248,7 @@ final class MemberRanges {
         if (count < events.size()) {
             queue.putBack(events.subList(count, events.size()));
             if (error != null && !events.get(count).range.isDropped) {
-                onFailed(events.get(count), error, nowNanos);
+                onFailed(events.get(count), error, parks, nowNanos);
             }
             if (events.stream().anyMatch(event -> event.range.isDropped)) {
                 queue.drop(event -> event.range.isDropped);
@@ -251,9 +256,9 @@ final class MemberRanges {
         }
     }
 
-    private void onFailed(PendingEvent event, String error, long nowNanos) {
+    private void onFailed(PendingEvent event, String error, boolean parks, long nowNanos) {
         failures++;
-        if (++event.failures < settings.attempts()) {
+        if (++event.failures < settings.attempts() && !parks) {
             queue.delay(event.stream, nowNanos + settings.backoffNanos(event.failures));
             return;
         }

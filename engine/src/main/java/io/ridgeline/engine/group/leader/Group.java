@@ -210,15 +210,11 @@ public final class Group {
         }
     }
 
-    /// Changes the treatment of failures.
-    public void setRetries(int attempts, int backoffMillis, int parkedMax) {
-        settings =
-                new GroupSettings(
-                        settings.isShared(),
-                        settings.selection(),
-                        attempts,
-                        backoffMillis,
-                        parkedMax);
+    /// Changes the treatment of failures, or the form of the selection.
+    ///
+    /// @param changed with the same mode and events
+    public void setSettings(GroupSettings changed) {
+        settings = changed;
         revise();
     }
 

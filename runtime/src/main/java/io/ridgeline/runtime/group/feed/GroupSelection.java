@@ -84,8 +84,13 @@ public final class GroupSelection {
 
     /// {@return the selection of a stored group}
     public static GroupSelection of(GroupSettings settings) {
+        return new GroupSelection(definitionOf(settings));
+    }
+
+    /// {@return the definition of a stored group, with its present labels}
+    public static GroupDefinition definitionOf(GroupSettings settings) {
         try {
-            return new GroupSelection(GroupDefinition.parseFrom(settings.selection().duplicate()));
+            return GroupDefinition.parseFrom(settings.selection().duplicate());
         } catch (InvalidProtocolBufferException e) {
             throw new MalformedDataException("the definition of a group: " + e.getMessage());
         }
@@ -103,6 +108,14 @@ public final class GroupSelection {
                 retries.getAttempts(),
                 retries.getBackoffMillis(),
                 retries.getParkedMax());
+    }
+
+    /// {@return whether the definitions differ at most in their labels}
+    public boolean hasSameEventsAndMode(GroupSelection other) {
+        return definition.toBuilder()
+                .clearLabels()
+                .build()
+                .equals(other.definition.toBuilder().clearLabels().build());
     }
 
     public boolean isShared() {

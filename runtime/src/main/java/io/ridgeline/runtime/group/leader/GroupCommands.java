@@ -21,6 +21,7 @@ import io.ridgeline.engine.group.leader.Group;
 import io.ridgeline.engine.group.leader.GroupLeader;
 import io.ridgeline.runtime.group.feed.GroupOrigin;
 import io.ridgeline.runtime.group.feed.GroupSelection;
+import java.util.Map;
 import java.util.Objects;
 
 /// Carries out one request on the leader's state. For the leader's thread; throws
@@ -106,11 +107,15 @@ final class GroupCommands {
     private GroupChange create(CreateGroupRequest create) {
         GroupSelection wanted = GroupSelection.of(create.getDefinition());
         if (leader.groups().containsKey(create.getGroup())) {
-            return update(group(create.getGroup()), create, wanted);
+            Group group = group(create.getGroup());
+            if (create.hasExpectExisting() && !create.getExpectExisting()) {
+                throw GroupRefusals.exists(group.name());
+            }
+            return update(group, create, wanted);
         }
         requireAccess(create.getGroup(), wanted);
         GroupOrigin origin = request.origin();
-        if (origin == null) {
+        if (origin == null || create.getExpectExisting()) {
             throw GroupRefusals.unknown(create.getGroup());
         }
         if (leader.groups().size() >= GroupLeader.GROUPS_MAX) {
@@ -130,8 +135,8 @@ final class GroupCommands {
     }
 
     private GroupChange update(Group group, CreateGroupRequest create, GroupSelection wanted) {
-        GroupSelection stored = statuses.lags().of(group).selection;
-        if (create.hasDefinition() && !stored.definition().equals(wanted.definition())) {
+        GroupSelection stored = GroupSelection.of(group.settings());
+        if (create.hasDefinition() && !stored.hasSameEventsAndMode(wanted)) {
             throw GroupRefusals.otherDefinition(group.name(), stored, wanted);
         }
         RetryPolicy before = GroupStatuses.retries(group.settings());
@@ -140,10 +145,14 @@ final class GroupCommands {
                         .mergeFrom(create.getRetries())
                         .setUnknownFields(UnknownFieldSet.getDefaultInstance())
                         .build();
-        if (!after.equals(before)) {
-            group.setRetries(after.getAttempts(), after.getBackoffMillis(), after.getParkedMax());
+        Map<String, String> labels = wanted.definition().getLabelsMap();
+        boolean hasNewLabels =
+                !labels.isEmpty() && !labels.equals(stored.definition().getLabelsMap());
+        boolean isChanged = hasNewLabels || !after.equals(before);
+        if (isChanged) {
+            group.setSettings((hasNewLabels ? wanted : stored).settings(after));
         }
-        return change(group, !after.equals(before));
+        return change(group, isChanged);
     }
 
     private ListGroupsResponse list(ListGroupsRequest list) {

@@ -56,6 +56,17 @@ public final class GroupRefusals {
                         .formatted(group, stored, wanted));
     }
 
+    static RefusedException exists(String group) {
+        return new RefusedException(
+                of(
+                                ErrorCode.COMMAND_REFUSED,
+                                group,
+                                "group %s exists; use another name, or delete it first"
+                                        .formatted(group))
+                        .refusal()
+                        .with("exists", true));
+    }
+
     static RefusedException tooManyGroups(String group) {
         return of(
                 ErrorCode.COMMAND_REFUSED,

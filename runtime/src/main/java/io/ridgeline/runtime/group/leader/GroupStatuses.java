@@ -8,6 +8,7 @@ import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.leader.Group;
 import io.ridgeline.engine.group.leader.MemberState;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.group.feed.GroupSelection;
 import io.ridgeline.spi.event.Ordinals;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +42,7 @@ record GroupStatuses(NodeContext context, LagMonitor lags) {
         GroupStatus.Builder status =
                 GroupStatus.newBuilder()
                         .setName(group.name())
-                        .setDefinition(lag.selection.definition())
+                        .setDefinition(GroupSelection.definitionOf(group.settings()))
                         .setRetries(retries(group.settings()))
                         .setState(state(group))
                         .setPauseReason(group.pauseReason())

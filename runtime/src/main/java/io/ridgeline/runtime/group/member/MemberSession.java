@@ -123,6 +123,7 @@ final class MemberSession implements Dispatcher.Host {
                         ack.getGeneration(),
                         ack.getHandled(),
                         ack.hasError() ? shortened(ack.getError()) : null,
+                        ack.getPark(),
                         ack.getBatchEvents(),
                         nowNanos);
             }
