@@ -160,9 +160,7 @@ public final class CallAccess {
     public @Nullable Refusal check(Transaction transaction, List<AppendCondition> conditions) {
         boolean isTrim = transaction.isTrim();
         if (isTrim && !user.has(Permission.TRIM)) {
-            return deny(
-                    AccessRefusals.missingRole(
-                            user.name(), "Append with a trim", Role.TRIMMER + " or " + Role.ADMIN));
+            return refuseTrim();
         }
         if (user.streamPrefixes().isEmpty()) {
             return null;
@@ -201,6 +199,21 @@ public final class CallAccess {
             }
         }
         return null;
+    }
+
+    /// Checks that the user may trim streams.
+    ///
+    /// @throws RefusedException if not
+    public void requireTrimmer() {
+        if (!user.has(Permission.TRIM)) {
+            throw new RefusedException(refuseTrim());
+        }
+    }
+
+    private Refusal refuseTrim() {
+        return deny(
+                AccessRefusals.missingRole(
+                        user.name(), "Append with a trim", Role.TRIMMER + " or " + Role.ADMIN));
     }
 
     private Refusal refuse(String stream) {
