@@ -12,6 +12,11 @@ import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.call.KurrentMethod;
 import io.ridgeline.kurrentdb.discovery.Gossip;
 import io.ridgeline.kurrentdb.discovery.ServerFeatures;
+import io.ridgeline.kurrentdb.read.ReadCall;
+import io.ridgeline.kurrentdb.write.AppendCall;
+import io.ridgeline.kurrentdb.write.AppendSessionCall;
+import io.ridgeline.kurrentdb.write.BatchAppendCall;
+import io.ridgeline.kurrentdb.write.DeleteCall;
 import io.ridgeline.runtime.local.LocalApi;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.wire.ByteArrayMarshaller;
@@ -40,9 +45,13 @@ final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder
                     .addMethod(
                             describe(each.service(), each.method(), each.type()),
                             isEnabled
-                                    ? (call, _) ->
+                                    ? (call, headers) ->
                                             FrontCall.start(
-                                                    call, node, api, front -> serve(each, front))
+                                                    call,
+                                                    headers,
+                                                    node,
+                                                    api,
+                                                    front -> serve(each, front))
                                     : refusing(
                                             "this node does not serve clients of KurrentDB: ridgeline.kurrentdb.enabled is false"));
         }
@@ -61,8 +70,12 @@ final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder
         switch (method) {
             case GET_SUPPORTED_METHODS -> ServerFeatures.serve(call);
             case GOSSIP -> Gossip.serve(call, node);
-            case READ, APPEND, BATCH_APPEND, DELETE, TOMBSTONE, APPEND_SESSION ->
-                    throw ClientErrors.unsupported("streams are not served");
+            case READ -> ReadCall.serve(call);
+            case APPEND -> AppendCall.serve(call);
+            case BATCH_APPEND -> BatchAppendCall.serve(call);
+            case DELETE -> DeleteCall.delete(call);
+            case TOMBSTONE -> DeleteCall.tombstone(call);
+            case APPEND_SESSION -> AppendSessionCall.serve(call);
             case PERSISTENT_CREATE,
                     PERSISTENT_UPDATE,
                     PERSISTENT_DELETE,

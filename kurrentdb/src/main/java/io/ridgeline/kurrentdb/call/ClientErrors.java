@@ -83,10 +83,16 @@ public final class ClientErrors {
         }
         return of(
                 Status.FAILED_PRECONDITION.withDescription(
-                        "WrongExpectedVersion in stream '%s'. Expected version: %d, Actual version: %d"
-                                .formatted(stream.name(), expected.value(), current)),
+                        describeWrongRevision(stream, expected, current)),
                 "wrong-expected-version",
                 details);
+    }
+
+    /// {@return the message for a stream that is not as expected}
+    public static String describeWrongRevision(
+            StreamName stream, ExpectedRevision expected, long current) {
+        return "WrongExpectedVersion in stream '%s'. Expected version: %d, Actual version: %d"
+                .formatted(stream.name(), expected.value(), current);
     }
 
     /// {@return the limit on the bytes of an append that a refusal is about; else 0}

@@ -40,8 +40,12 @@ public final class FrontCall {
     private static final Logger LOG = Logger.getLogger(FrontCall.class);
     private static final ThreadFactory THREADS = Thread.ofVirtual().name("kurrentdb").factory();
     private static final long STALLED_AFTER_MILLIS = 1_000;
+    private static final int SUBSCRIBER_NAME_LENGTH_MAX = 100;
+    private static final Metadata.Key<String> CONNECTION_NAME =
+            Metadata.Key.of("connection-name", Metadata.ASCII_STRING_MARSHALLER);
 
     private final ServerCall<byte[], byte[]> call;
+    private final @Nullable String connectionName;
     private final Node node;
     private final LocalApi api;
     private final Context context = Context.current();
@@ -59,7 +63,8 @@ public final class FrontCall {
     private boolean isEnded;
     private long unreadBytes;
 
-    private FrontCall(ServerCall<byte[], byte[]> call, Node node, LocalApi api) {
+    private FrontCall(ServerCall<byte[], byte[]> call, Metadata headers, Node node, LocalApi api) {
+        connectionName = headers.get(CONNECTION_NAME);
         this.call = call;
         this.node = node;
         this.api = api;
@@ -69,8 +74,12 @@ public final class FrontCall {
 
     /// Starts to serve the call of the current gRPC context.
     public static ServerCall.Listener<byte[]> start(
-            ServerCall<byte[], byte[]> call, Node node, LocalApi api, Consumer<FrontCall> handler) {
-        FrontCall front = new FrontCall(call, node, api);
+            ServerCall<byte[], byte[]> call,
+            Metadata headers,
+            Node node,
+            LocalApi api,
+            Consumer<FrontCall> handler) {
+        FrontCall front = new FrontCall(call, headers, node, api);
         front.tracked.onRefused(
                 refusal -> front.fail(ClientErrors.of(front.earlyRefusals.apply(refusal))));
         call.request(1);
@@ -122,6 +131,14 @@ public final class FrontCall {
     /// {@return the host and port that the client has connected to; null if it has not said}
     public @Nullable String authority() {
         return call.getAuthority();
+    }
+
+    /// {@return the name under which operators see a subscription: that of the connection, if any}
+    public String subscriberName() {
+        return connectionName == null
+                ? ""
+                : connectionName.substring(
+                        0, Math.min(connectionName.length(), SUBSCRIBER_NAME_LENGTH_MAX));
     }
 
     /// {@return the client's deadline; null for none}

@@ -1,0 +1,66 @@
+package io.ridgeline.kurrentdb.read;
+
+import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.OrderStart;
+import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.api.v1.SubscribeFrame;
+import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.kurrentdb.call.FrontCall;
+
+/// Sends the events of `$all` after a position, and then new ones, in the cluster order. With a
+/// filter, checkpoints tell how far it has searched.
+final class AllSubscription {
+    private final FrontCall call;
+    private final ReadOptions options;
+
+    /// The ordinal after which to continue.
+    private long passed;
+
+    private boolean isConfirmed;
+
+    AllSubscription(FrontCall call, ReadOptions options) {
+        this.call = call;
+        this.options = options;
+        passed = options.from();
+    }
+
+    void run() {
+        call.store().relay(EventStoreGrpc.getSubscribeMethod(), this::rest, this::send);
+    }
+
+    private SubscribeRequest rest() {
+        SubscribeRequest.AllSource.Builder all =
+                SubscribeRequest.AllSource.newBuilder().setOrdered(true);
+        if (passed == ReadOptions.END) {
+            all.setEnd(SubscribeRequest.End.getDefaultInstance());
+        } else if (passed >= 0) {
+            all.setStart(OrderStart.newBuilder().setOrdinal(passed));
+        }
+        return SubscribeRequest.newBuilder()
+                .setName(call.subscriberName())
+                .setAll(all)
+                .setFilter(options.filter())
+                .setCheckpointEvents(options.hasFilter() ? options.checkpointEvents() : 0)
+                .build();
+    }
+
+    private void send(SubscribeFrame frame) {
+        if (!isConfirmed) {
+            isConfirmed = true;
+            call.send(Notices.confirmation());
+        }
+        for (RecordedEvent event : frame.getEvents().getEventsList()) {
+            call.send(options.toResponse(event));
+            passed = event.getOrdinal();
+        }
+        if (frame.hasEvents()) {
+            return;
+        }
+        passed = frame.getCheckpointOrdinal();
+        if (frame.hasCaughtUp()) {
+            call.send(Notices.caughtUpInAll(passed));
+        } else if (frame.hasCheckpoint() && options.hasFilter() && passed >= 0) {
+            call.send(Notices.checkpoint(passed));
+        }
+    }
+}

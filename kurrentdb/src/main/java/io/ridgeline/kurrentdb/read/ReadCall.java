@@ -1,0 +1,23 @@
+package io.ridgeline.kurrentdb.read;
+
+import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadReq;
+import io.ridgeline.kurrentdb.call.FrontCall;
+
+/// Serves `Read`, which reads or subscribes to a stream or `$all`.
+public final class ReadCall {
+    private ReadCall() {}
+
+    /// Sends the events that the request asks for. There are no links, so there is none to resolve.
+    public static void serve(FrontCall call) {
+        ReadOptions options = new ReadOptions(call.request(ReadReq.parser()).getOptions());
+        if (options.isAll() && options.isSubscription()) {
+            new AllSubscription(call, options).run();
+        } else if (options.isAll()) {
+            new AllRead(call, options).run();
+        } else if (options.isSubscription()) {
+            new StreamSubscription(call, options).run();
+        } else {
+            new StreamRead(call, options).run();
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.ridgeline.kurrentdb.read;
+
+import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadReq;
+import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp;
+import io.ridgeline.api.v1.Direction;
+import io.ridgeline.api.v1.Filter;
+import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.kurrentdb.event.Events;
+import io.ridgeline.kurrentdb.event.Filters;
+import io.ridgeline.kurrentdb.event.StreamName;
+import io.ridgeline.runtime.refusal.RefusedException;
+
+/// The options of a read. Its unsigned numbers beyond the range of `long` count as [#END].
+record ReadOptions(ReadReq.Options message) {
+    /// The revision or position after all events.
+    static final long END = Long.MAX_VALUE;
+
+    /// The events between two checkpoints, unless the client says otherwise.
+    private static final int WINDOW_EVENTS = 32;
+
+    /// @throws RefusedException if the options are incomplete, or contradict each other
+    ReadOptions {
+        if (!message.hasStream() && !message.hasAll()) {
+            throw RefusedException.invalid("options", "name neither a stream nor $all");
+        } else if (!message.hasCount() && !message.hasSubscription()) {
+            throw RefusedException.invalid("options", "have neither a count nor a subscription");
+        } else if (message.hasStream() && message.hasFilter()) {
+            throw RefusedException.invalid("filter", "applies only to $all");
+        } else if (message.hasSubscription()
+                && message.getReadDirection() != ReadReq.Options.ReadDirection.Forwards) {
+            throw RefusedException.invalid("read_direction", "a subscription cannot go backwards");
+        }
+    }
+
+    boolean isAll() {
+        return message.hasAll();
+    }
+
+    boolean isSubscription() {
+        return message.hasSubscription();
+    }
+
+    boolean isBackwards() {
+        return message.getReadDirection() == ReadReq.Options.ReadDirection.Backwards;
+    }
+
+    Direction direction() {
+        return isBackwards() ? Direction.BACKWARD : Direction.FORWARD;
+    }
+
+    StreamName stream() {
+        return StreamName.of(message.getStream().getStreamIdentifier());
+    }
+
+    /// {@return the revision or position that the request names, or [#END]; -1 for the start}
+    long from() {
+        if (isAll()) {
+            return switch (message.getAll().getAllOptionCase()) {
+                case POSITION -> signed(message.getAll().getPosition().getCommitPosition());
+                case END -> END;
+                case START, ALLOPTION_NOT_SET -> -1;
+            };
+        }
+        return switch (message.getStream().getRevisionOptionCase()) {
+            case REVISION -> signed(message.getStream().getRevision());
+            case END -> END;
+            case START, REVISIONOPTION_NOT_SET -> -1;
+        };
+    }
+
+    /// {@return the maximum number of events}
+    long count() {
+        return signed(message.getCount());
+    }
+
+    /// {@return whether the client understands the first and last revision of a stream}
+    boolean wantsRevisions() {
+        return message.getControlOption().getCompatibility() != 0;
+    }
+
+    boolean hasFilter() {
+        return message.hasFilter();
+    }
+
+    Filter filter() {
+        ReadReq.Options.FilterOptions filter = message.getFilter();
+        return filter.hasEventType()
+                ? Filters.onTypes(
+                        filter.getEventType().getRegex(), filter.getEventType().getPrefixList())
+                : Filters.onStreams(
+                        filter.getStreamIdentifier().getRegex(),
+                        filter.getStreamIdentifier().getPrefixList());
+    }
+
+    /// {@return the number of events, matching or not, between two checkpoints}
+    int checkpointEvents() {
+        ReadReq.Options.FilterOptions filter = message.getFilter();
+        long window = filter.getMax() > 0 ? filter.getMax() : WINDOW_EVENTS;
+        return Math.clamp(
+                window * Math.max(1, filter.getCheckpointIntervalMultiplier()),
+                1,
+                Integer.MAX_VALUE);
+    }
+
+    /// {@return an event with its id in the form that the client has asked for}
+    ReadResp toResponse(RecordedEvent event) {
+        return Events.toResponse(event, message.getUuidOption().hasString());
+    }
+
+    private static long signed(long unsigned) {
+        return unsigned < 0 ? END : unsigned;
+    }
+}

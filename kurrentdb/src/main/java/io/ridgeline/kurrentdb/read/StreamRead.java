@@ -1,0 +1,101 @@
+package io.ridgeline.kurrentdb.read;
+
+import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp;
+import io.ridgeline.api.v1.Consistency;
+import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.GetBoundsResponse;
+import io.ridgeline.api.v1.ReadStreamRequest;
+import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.kurrentdb.call.FrontCall;
+import io.ridgeline.kurrentdb.call.LocalStore;
+import io.ridgeline.kurrentdb.event.ExpectedRevision;
+import io.ridgeline.kurrentdb.event.StreamName;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a stream, and tells an empty result from a stream that is missing or deleted.
+final class StreamRead {
+    private final FrontCall call;
+    private final LocalStore store;
+    private final ReadOptions options;
+    private final StreamName stream;
+    private final long from;
+
+    /// The revision to continue with; -1 once a backward read has passed the first.
+    private long next;
+
+    private long sent;
+    private long highestSent = -1;
+
+    StreamRead(FrontCall call, ReadOptions options) {
+        this.call = call;
+        this.options = options;
+        store = call.store();
+        stream = options.stream();
+        from = Math.max(0, options.from());
+        next = from;
+    }
+
+    void run() {
+        store.relay(
+                EventStoreGrpc.getReadStreamMethod(),
+                this::rest,
+                response -> response.getEventsList().forEach(this::send));
+        if (sent == 0) {
+            finishEmpty();
+        } else if (options.wantsRevisions()) {
+            boolean hasSeenLast =
+                    options.isBackwards() ? highestSent < from : sent < options.count();
+            sendLast(
+                    hasSeenLast
+                            ? highestSent
+                            : store.bounds(stream, call.deadline()).getNextVersion() - 1);
+        }
+    }
+
+    private @Nullable ReadStreamRequest rest() {
+        if (sent == options.count() || next < 0) {
+            return null;
+        }
+        return ReadStreamRequest.newBuilder()
+                .setStream(stream.name())
+                .setPartitionKey(stream.partitionKey())
+                .setConsistency(Consistency.LINEARIZABLE)
+                .setDirection(options.direction())
+                .setFromVersion(next)
+                .setLimit(options.count() - sent)
+                .build();
+    }
+
+    private void send(RecordedEvent event) {
+        long revision = event.getVersion();
+        if (sent == 0 && !options.isBackwards() && revision > from && options.wantsRevisions()) {
+            call.send(ReadResp.newBuilder().setFirstStreamPosition(revision).build());
+        }
+        call.send(options.toResponse(event));
+        sent++;
+        highestSent = Math.max(highestSent, revision);
+        next = options.isBackwards() ? revision - 1 : revision + 1;
+    }
+
+    private void finishEmpty() {
+        GetBoundsResponse bounds = store.bounds(stream, call.deadline());
+        // The bounds are newer than the read, so they may include a stream that it has not found.
+        boolean hasSearchedAll =
+                options.count() > 0 && from == (options.isBackwards() ? ReadOptions.END : 0);
+        if (hasSearchedAll || ExpectedRevision.NO_STREAM.holdsFor(bounds)) {
+            call.send(
+                    ReadResp.newBuilder()
+                            .setStreamNotFound(
+                                    ReadResp.StreamNotFound.newBuilder()
+                                            .setStreamIdentifier(
+                                                    StreamName.identifierOf(stream.name())))
+                            .build());
+        } else if (options.wantsRevisions()) {
+            sendLast(bounds.getNextVersion() - 1);
+        }
+    }
+
+    private void sendLast(long revision) {
+        call.send(ReadResp.newBuilder().setLastStreamPosition(revision).build());
+    }
+}

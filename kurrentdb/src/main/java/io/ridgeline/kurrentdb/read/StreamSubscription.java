@@ -1,0 +1,59 @@
+package io.ridgeline.kurrentdb.read;
+
+import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.api.v1.SubscribeFrame;
+import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.kurrentdb.call.FrontCall;
+import io.ridgeline.kurrentdb.call.LocalStore;
+import io.ridgeline.kurrentdb.event.StreamName;
+
+/// Sends the events of a stream after a revision, and then new ones.
+final class StreamSubscription {
+    private final FrontCall call;
+    private final ReadOptions options;
+    private final StreamName stream;
+
+    /// The revision after which to continue.
+    private long passed;
+
+    private boolean isConfirmed;
+
+    StreamSubscription(FrontCall call, ReadOptions options) {
+        this.call = call;
+        this.options = options;
+        stream = options.stream();
+    }
+
+    void run() {
+        LocalStore store = call.store();
+        long last = store.bounds(stream, call.deadline()).getNextVersion() - 1;
+        passed = options.from() == ReadOptions.END ? last : options.from();
+        store.relay(EventStoreGrpc.getSubscribeMethod(), this::rest, this::send);
+    }
+
+    private SubscribeRequest rest() {
+        return SubscribeRequest.newBuilder()
+                .setName(call.subscriberName())
+                .setStream(
+                        SubscribeRequest.StreamSource.newBuilder()
+                                .setStream(stream.name())
+                                .setPartitionKey(stream.partitionKey())
+                                .setFromVersion(passed + 1))
+                .build();
+    }
+
+    private void send(SubscribeFrame frame) {
+        if (!isConfirmed) {
+            isConfirmed = true;
+            call.send(Notices.confirmation());
+        }
+        for (RecordedEvent event : frame.getEvents().getEventsList()) {
+            call.send(options.toResponse(event));
+            passed = event.getVersion();
+        }
+        if (frame.hasCaughtUp()) {
+            call.send(Notices.caughtUpInStream(passed));
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.ridgeline.kurrentdb.write;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.kurrentdb.protocol.v2.streams.AppendRequest;
+import io.kurrentdb.protocol.v2.streams.AppendResponse;
+import io.kurrentdb.protocol.v2.streams.AppendSessionResponse;
+import io.kurrentdb.protocol.v2.streams.errors.AppendRecordSizeExceededErrorDetails;
+import io.kurrentdb.protocol.v2.streams.errors.AppendTransactionSizeExceededErrorDetails;
+import io.kurrentdb.protocol.v2.streams.errors.StreamAlreadyInAppendSessionErrorDetails;
+import io.kurrentdb.protocol.v2.streams.errors.StreamRevisionConflictErrorDetails;
+import io.kurrentdb.protocol.v2.streams.errors.StreamTombstonedErrorDetails;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.kurrentdb.call.ClientErrors;
+import io.ridgeline.kurrentdb.call.FrontCall;
+import io.ridgeline.kurrentdb.event.ExpectedRevision;
+import io.ridgeline.kurrentdb.event.StreamName;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Serves `AppendSession` of version 2: a message for each stream, all appended or none.
+public final class AppendSessionCall {
+    /// The maximum number of parts of `AppendAcross`.
+    private static final int STREAMS_MAX = 16;
+
+    private AppendSessionCall() {}
+
+    /// Appends the records once the client has sent all of them.
+    public static void serve(FrontCall call) {
+        Deadline complete = call.requestDeadline();
+        try (EventBudget budget = new EventBudget(call.requestMemory(), call.config().limits())) {
+            List<Write> writes = new ArrayList<>();
+            for (AppendRequest next = call.request(AppendRequest.parser());
+                    next != null;
+                    next = call.receiveRest(AppendRequest.parser(), complete)) {
+                writes.add(toWrite(next, writes, budget));
+            }
+            switch (new Writer(call.store(), call.deadline()).appendAcross(writes)) {
+                case WriteResult.Written written -> call.send(success(writes, written));
+                case WriteResult.Conflict conflict -> throw wrongRevision(conflict);
+            }
+        } catch (RefusedException e) {
+            throw translate(e.refusal());
+        }
+    }
+
+    private static Write toWrite(AppendRequest request, List<Write> earlier, EventBudget budget) {
+        StreamName stream = new StreamName(request.getStream());
+        if (earlier.size() == STREAMS_MAX) {
+            throw new RefusedException(
+                    Refusal.tooLarge("streams", "fixed", "count", STREAMS_MAX + 1L, STREAMS_MAX));
+        } else if (stream.isMetadata()) {
+            throw RefusedException.invalid(
+                    "stream", "set the metadata of a stream in a call of its own");
+        } else if (request.getRecordsCount() == 0) {
+            throw RefusedException.invalid(
+                    "records", "is empty for stream \"" + stream.name() + "\"");
+        } else if (earlier.stream().anyMatch(each -> each.stream().equals(stream))) {
+            throw error(
+                    Status.Code.ABORTED,
+                    "stream \""
+                            + stream.name()
+                            + "\" occurs twice; put its records into one request",
+                    "StreamAlreadyInAppendSession",
+                    StreamAlreadyInAppendSessionErrorDetails.newBuilder()
+                            .setStream(stream.name())
+                            .build());
+        }
+        return new Write(
+                stream,
+                request.hasExpectedRevision()
+                        ? new ExpectedRevision(request.getExpectedRevision())
+                        : ExpectedRevision.ANY,
+                request.getRecordsList().stream()
+                        .map(each -> budget.add(AppendRecords.toEvent(stream, each)))
+                        .toList());
+    }
+
+    private static AppendSessionResponse success(List<Write> writes, WriteResult.Written written) {
+        AppendSessionResponse.Builder response =
+                AppendSessionResponse.newBuilder().setPosition(written.position());
+        for (int i = 0; i < writes.size(); i++) {
+            response.addOutput(
+                    AppendResponse.newBuilder()
+                            .setStream(writes.get(i).stream().name())
+                            .setStreamRevision(written.revisions().get(i)));
+        }
+        return response.build();
+    }
+
+    private static StatusRuntimeException wrongRevision(WriteResult.Conflict conflict) {
+        Write write = conflict.write();
+        return error(
+                Status.Code.FAILED_PRECONDITION,
+                ClientErrors.describeWrongRevision(
+                        write.stream(), write.expected(), conflict.current()),
+                "StreamRevisionConflict",
+                StreamRevisionConflictErrorDetails.newBuilder()
+                        .setStream(write.stream().name())
+                        .setExpectedRevision(write.expected().value())
+                        .setActualRevision(conflict.current())
+                        .build());
+    }
+
+    private static StatusRuntimeException translate(Refusal refusal) {
+        Map<String, String> details = refusal.metadata();
+        if (refusal.code() == ErrorCode.STREAM_DELETED) {
+            return error(
+                    Status.Code.FAILED_PRECONDITION,
+                    refusal.message(),
+                    "StreamTombstoned",
+                    StreamTombstonedErrorDetails.newBuilder()
+                            .setStream(details.getOrDefault("stream", ""))
+                            .build());
+        }
+        int bytesMax = ClientErrors.bytesMaxOf(refusal);
+        if (bytesMax == 0) {
+            return ClientErrors.of(refusal);
+        }
+        int bytes =
+                Math.clamp(
+                        Long.parseLong(details.getOrDefault("bytes", "0")), 0, Integer.MAX_VALUE);
+        return "events.data".equals(details.get("field"))
+                ? error(
+                        Status.Code.INVALID_ARGUMENT,
+                        refusal.message(),
+                        "AppendRecordSizeExceeded",
+                        AppendRecordSizeExceededErrorDetails.newBuilder()
+                                .setSize(bytes)
+                                .setMaxSize(bytesMax)
+                                .build())
+                : error(
+                        Status.Code.ABORTED,
+                        refusal.message(),
+                        "AppendTransactionSizeExceeded",
+                        AppendTransactionSizeExceededErrorDetails.newBuilder()
+                                .setSize(bytes)
+                                .setMaxSize(bytesMax)
+                                .build());
+    }
+
+    private static StatusRuntimeException error(
+            Status.Code code, String message, String kind, MessageLite detail) {
+        return StatusProto.toStatusRuntimeException(
+                ClientErrors.withDetail(
+                        code,
+                        message,
+                        "kurrentdb.protocol.v2.streams.errors." + kind + "ErrorDetails",
+                        detail));
+    }
+}

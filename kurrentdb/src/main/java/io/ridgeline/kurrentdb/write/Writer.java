@@ -1,0 +1,198 @@
+package io.ridgeline.kurrentdb.write;
+
+import io.grpc.Deadline;
+import io.ridgeline.api.v1.AppendAcrossRequest;
+import io.ridgeline.api.v1.AppendRequest;
+import io.ridgeline.api.v1.AppendResponse;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.GetBoundsResponse;
+import io.ridgeline.api.v1.StreamVersions;
+import io.ridgeline.api.v1.Trim;
+import io.ridgeline.kurrentdb.call.ClientErrors;
+import io.ridgeline.kurrentdb.call.LocalStore;
+import io.ridgeline.kurrentdb.call.Retries;
+import io.ridgeline.kurrentdb.event.ExpectedRevision;
+import io.ridgeline.kurrentdb.event.StreamName;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.Uuids;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Submits writes, and decides whether events that exist already make them a repeat.
+///
+/// The store knows a repeat by its ids and content alone. For KurrentDB, it must also have the
+/// expected revision of the first attempt. Otherwise it asks for new events with old ids, which the
+/// store cannot have, so it must fail.
+final class Writer {
+    private final LocalStore store;
+    private final @Nullable Deadline deadline;
+    private final Retries retries;
+
+    /// @param deadline of the client; null for none
+    Writer(LocalStore store, @Nullable Deadline deadline) {
+        this.store = store;
+        this.deadline = deadline;
+        retries = new Retries(store.call(), deadline);
+    }
+
+    /// Appends to a stream.
+    WriteResult append(Write write) {
+        if (write.events().isEmpty()) {
+            return check(write);
+        } else if (write.stream().isMetadata()) {
+            return StreamMetadata.write(
+                    store, write, deadline, () -> submit(write, write.toRequest().build()));
+        }
+        return submit(write, write.toRequest().build());
+    }
+
+    /// Completes an append to an ordinary stream whose first attempt has begun.
+    WriteResult complete(Write write, CompletableFuture<AppendResponse> firstAttempt) {
+        Deque<CompletableFuture<AppendResponse>> begun = new ArrayDeque<>(List.of(firstAttempt));
+        return run(
+                List.of(write),
+                () ->
+                        List.of(
+                                begun.isEmpty()
+                                        ? attempt(write.toRequest().build())
+                                        : AppendPipe.await(begun.remove(), retries.deadline())));
+    }
+
+    /// Appends to several ordinary streams.
+    WriteResult appendAcross(List<Write> writes) {
+        if (writes.size() == 1) {
+            return append(writes.getFirst());
+        }
+        AppendAcrossRequest.Builder parts = AppendAcrossRequest.newBuilder();
+        writes.forEach(write -> parts.addParts(write.toRequest()));
+        AppendAcrossRequest request = parts.build();
+        return run(
+                writes,
+                () ->
+                        store.unary(
+                                        EventStoreGrpc.getAppendAcrossMethod(),
+                                        request,
+                                        retries.deadline())
+                                .getPartsList());
+    }
+
+    /// Trims a stream.
+    ///
+    /// @param extent says how far
+    WriteResult trim(StreamName stream, ExpectedRevision expected, Trim.Builder extent) {
+        Write write = new Write(stream, expected, List.of());
+        extent.setId(Uuids.encode(UUID.randomUUID())).setStream(stream.name());
+        return submit(write, write.toRequest().setTrim(extent).build());
+    }
+
+    /// An append without events only checks the revision.
+    private WriteResult check(Write write) {
+        GetBoundsResponse bounds = store.bounds(write.stream(), deadline);
+        long current = bounds.getNextVersion() - 1;
+        return write.expected().holdsFor(bounds)
+                ? new WriteResult.Written(List.of(current), 0)
+                : conflict(write, current);
+    }
+
+    private WriteResult submit(Write write, AppendRequest request) {
+        return run(List.of(write), () -> List.of(attempt(request)));
+    }
+
+    private AppendResponse attempt(AppendRequest request) {
+        return store.unary(EventStoreGrpc.getAppendMethod(), request, retries.deadline());
+    }
+
+    private WriteResult run(List<Write> writes, Supplier<List<AppendResponse>> attempt) {
+        try {
+            return decide(writes, attempt);
+        } catch (RefusedException e) {
+            throw retries.isOutcomeUnknown() ? Retries.unknownOutcome(e) : e;
+        }
+    }
+
+    private WriteResult decide(List<Write> writes, Supplier<List<AppendResponse>> attempt) {
+        List<AppendResponse> responses;
+        try {
+            responses = retries.run(attempt);
+        } catch (RefusedException e) {
+            return switch (e.refusal().code()) {
+                // The store looks for the ids first, so no earlier attempt has taken effect.
+                case VERSION_CONFLICT -> conflict(writes, e.refusal().metadata());
+                case EVENT_ID_CONFLICT -> refuseIds(writes, e.refusal().message());
+                default -> throw e;
+            };
+        }
+        List<Long> revisions = new ArrayList<>();
+        long position = 0;
+        for (int i = 0; i < writes.size(); i++) {
+            AppendResponse response = responses.get(i);
+            StreamVersions versions = response.getStreams(0);
+            if (response.getDuplicate() && !isRepeat(writes.get(i), versions)) {
+                return refuseIds(
+                        writes,
+                        "the event ids were used for the revisions %d to %d of stream \"%s\""
+                                .formatted(
+                                        versions.getFirstVersion(),
+                                        versions.getLastVersion(),
+                                        versions.getStream()));
+            }
+            revisions.add(versions.getLastVersion());
+            position = Math.max(position, response.getLastOrdinal());
+        }
+        return new WriteResult.Written(revisions, position);
+    }
+
+    /// {@return whether events that exist already are where the write would have put them}
+    private boolean isRepeat(Write write, StreamVersions found) {
+        ExpectedRevision expected = write.expected();
+        if (write.events().isEmpty()) {
+            // Only this writer knows the id of its trim.
+            return true;
+        } else if (expected.isExact()) {
+            return found.getFirstVersion() == expected.value() + 1
+                    && found.getLastVersion() == expected.value() + write.events().size();
+        }
+        long firstKept = store.bounds(write.stream(), deadline).getFirstVersion();
+        // After a delete, the caller expects to read its events again.
+        return found.getFirstVersion() >= firstKept
+                && (found.getFirstVersion() == firstKept
+                        || !expected.equals(ExpectedRevision.NO_STREAM));
+    }
+
+    /// A wrong revision takes precedence, since callers are prepared for that.
+    private WriteResult refuseIds(List<Write> writes, String problem) {
+        for (Write write : writes) {
+            if (check(write) instanceof WriteResult.Conflict conflict) {
+                return conflict;
+            }
+        }
+        throw RefusedException.of(
+                ErrorCode.EVENT_ID_CONFLICT,
+                problem
+                        + "; nothing was written. Ridgeline keeps an id only once in a stream, even after a delete: give new events new ids");
+    }
+
+    private static WriteResult conflict(List<Write> writes, Map<String, String> details) {
+        return conflict(
+                writes.stream()
+                        .filter(each -> each.stream().name().equals(details.get("stream")))
+                        .findFirst()
+                        .orElseThrow(),
+                Long.parseLong(details.getOrDefault("current_version", "-1")));
+    }
+
+    private static WriteResult conflict(Write write, long current) {
+        if (current >= 0 && write.expected().equals(ExpectedRevision.STREAM_EXISTS)) {
+            throw ClientErrors.deleted(write.stream());
+        }
+        return new WriteResult.Conflict(write, current);
+    }
+}
