@@ -1,0 +1,172 @@
+package io.ridgeline.kurrentdb.persistent;
+
+import com.google.protobuf.ByteString;
+import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.api.v1.ConsumeResponse;
+import io.ridgeline.api.v1.RecordedEvent;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/// Turns the acknowledgements of single events, in any order, into the answers to batches. Not
+/// thread-safe.
+///
+/// A batch is answered once the consumer has settled all its events, and only up to its first
+/// failure. The group sends the rest again, so their verdicts are kept: the consumer gets an event
+/// again only if it has failed.
+final class OpenEvents {
+    /// The consumer's answer to an event.
+    enum Verdict {
+        HANDLED,
+        RETRY,
+        PARK
+    }
+
+    private static final class Sent {
+        final ByteString id;
+        final String stream;
+        final String partitionKey;
+
+        /// Null until the event is settled.
+        @Nullable Verdict verdict;
+
+        String reason = "";
+
+        Sent(RecordedEvent event) {
+            id = event.getId();
+            stream = event.getStream();
+            partitionKey = event.getPartitionKey();
+        }
+
+        boolean hasFailed() {
+            return verdict == Verdict.RETRY || verdict == Verdict.PARK;
+        }
+
+        boolean isInStreamOf(Sent other) {
+            return stream.equals(other.stream) && partitionKey.equals(other.partitionKey);
+        }
+    }
+
+    private final int attempts;
+    private final long firstRevision;
+
+    /// The events that the consumer has got, and whose verdict the group has not, by ordinal.
+    private final Map<Long, Sent> sent = new LinkedHashMap<>();
+
+    /// The events of the open batch, up to a failure that is already known.
+    private final SequencedMap<Long, Sent> open = new LinkedHashMap<>();
+
+    private long batchId;
+    private long generation;
+    private int attempt;
+
+    /// @param attempts the number of failures after which the group parks a stream
+    /// @param firstRevision events below it count as handled
+    OpenEvents(int attempts, long firstRevision) {
+        this.attempts = attempts;
+        this.firstRevision = firstRevision;
+    }
+
+    /// Opens a batch.
+    ///
+    /// @return the events to send to the consumer
+    List<RecordedEvent> open(ConsumeResponse.Batch batch) {
+        if (batch.getGeneration() != generation) {
+            // The group may have been reset, so earlier verdicts do not count.
+            sent.clear();
+        }
+        batchId = batch.getId();
+        generation = batch.getGeneration();
+        attempt = batch.getAttempt();
+        List<RecordedEvent> unsent = new ArrayList<>();
+        for (RecordedEvent event : batch.getEventsList()) {
+            Sent known = sent.get(event.getOrdinal());
+            Sent each = known == null ? new Sent(event) : known;
+            sent.put(event.getOrdinal(), each);
+            open.put(event.getOrdinal(), each);
+            if (event.getVersion() < firstRevision) {
+                each.verdict = Verdict.HANDLED;
+            } else if (known == null) {
+                unsent.add(event);
+            } else if (each.hasFailed()) {
+                break;
+            }
+        }
+        return unsent;
+    }
+
+    /// Takes the verdict on an event. Ids are unique only within a partition key, so each verdict
+    /// settles one event. It replaces a retry, which may be that of a timeout. An unknown id is
+    /// ignored.
+    void settle(ByteString id, Verdict verdict, String reason) {
+        Sent found = find(id, null);
+        found = found == null ? find(id, Verdict.RETRY) : found;
+        if (found != null) {
+            found.verdict = verdict;
+            found.reason = reason;
+        }
+    }
+
+    private @Nullable Sent find(ByteString id, @Nullable Verdict verdict) {
+        for (Sent each : sent.values()) {
+            if (each.verdict == verdict && each.id.equals(id)) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    /// Has the events that are not settled retried.
+    void failUnsettled(String reason) {
+        for (Sent each : open.values()) {
+            if (each.verdict == null) {
+                each.verdict = Verdict.RETRY;
+                each.reason = reason;
+            }
+        }
+    }
+
+    /// {@return whether a batch waits for its answer}
+    boolean isOpen() {
+        return !open.isEmpty();
+    }
+
+    /// {@return whether the open batch has a verdict on each event}
+    boolean isSettled() {
+        return isOpen()
+                && open.sequencedValues().reversed().stream()
+                        .allMatch(each -> each.verdict != null);
+    }
+
+    /// Closes the open batch.
+    ///
+    /// @return the answer, up to the first event that is not handled
+    ConsumeRequest.Ack answer() {
+        ConsumeRequest.Ack.Builder ack =
+                ConsumeRequest.Ack.newBuilder().setBatch(batchId).setGeneration(generation);
+        for (Map.Entry<Long, Sent> entry : open.entrySet()) {
+            Sent each = entry.getValue();
+            sent.remove(entry.getKey());
+            if (each.verdict != Verdict.HANDLED) {
+                if (each.hasFailed()) {
+                    fail(each, ack);
+                }
+                break;
+            }
+            ack.setHandled(ack.getHandled() + 1);
+        }
+        open.clear();
+        return ack.build();
+    }
+
+    private void fail(Sent failed, ConsumeRequest.Ack.Builder ack) {
+        ack.setError(failed.reason).setPark(failed.verdict == Verdict.PARK || attempt >= attempts);
+        if (ack.getPark()) {
+            // The later events of the stream follow the failed one when it is replayed.
+            sent.values().removeIf(failed::isInStreamOf);
+        }
+    }
+}

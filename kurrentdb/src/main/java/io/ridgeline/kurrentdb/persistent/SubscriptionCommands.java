@@ -1,0 +1,288 @@
+package io.ridgeline.kurrentdb.persistent;
+
+import io.grpc.MethodDescriptor;
+import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.CreateReq;
+import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.DeleteReq;
+import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.GetInfoReq;
+import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.GetInfoResp;
+import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.ListReq;
+import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.ListResp;
+import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.ReplayParkedReq;
+import io.kurrent.dbclient.proto.shared.Shared.Empty;
+import io.ridgeline.api.v1.Consistency;
+import io.ridgeline.api.v1.ConsumerGroupsGrpc;
+import io.ridgeline.api.v1.CreateGroupRequest;
+import io.ridgeline.api.v1.DeleteGroupRequest;
+import io.ridgeline.api.v1.Direction;
+import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.GetGroupRequest;
+import io.ridgeline.api.v1.GroupDefinition;
+import io.ridgeline.api.v1.GroupStart;
+import io.ridgeline.api.v1.GroupStatus;
+import io.ridgeline.api.v1.ListGroupsRequest;
+import io.ridgeline.api.v1.ListGroupsResponse;
+import io.ridgeline.api.v1.ListParkedStreamsRequest;
+import io.ridgeline.api.v1.OrderStart;
+import io.ridgeline.api.v1.ParkedSelection;
+import io.ridgeline.api.v1.ParkedStream;
+import io.ridgeline.api.v1.ReadStreamRequest;
+import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.api.v1.RetryParkedStreamsRequest;
+import io.ridgeline.kurrentdb.call.FrontCall;
+import io.ridgeline.kurrentdb.event.Filters;
+import io.ridgeline.kurrentdb.event.StreamName;
+import io.ridgeline.runtime.refusal.RefusedException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/// Serves the calls that create, change, show and delete persistent subscriptions.
+public final class SubscriptionCommands {
+    /// The start of a subscription to a stream that gets only new events.
+    private static final long END = -1;
+
+    private static final int PARKED_PAGE_MAX = 1_000;
+
+    private final FrontCall call;
+
+    /// @param call the call to serve with one of the methods
+    public SubscriptionCommands(FrontCall call) {
+        this.call = call;
+    }
+
+    /// Serves `Create`.
+    public void create() {
+        CreateReq.Options options = call.request(CreateReq.parser()).getOptions();
+        SubscriptionName name = nameOf(options);
+        CreateGroupRequest.Builder create =
+                name.isToAll() ? toAll(name, options) : toStream(name, options);
+        ask(
+                name,
+                ConsumerGroupsGrpc.getCreateGroupMethod(),
+                create.setExpectExisting(false).build());
+        call.send(Empty.getDefaultInstance());
+    }
+
+    @SuppressWarnings("deprecation") // The Node.js client sends only the old field.
+    private static SubscriptionName nameOf(CreateReq.Options options) {
+        return SubscriptionName.of(
+                options.hasAll(),
+                options.hasStream()
+                        ? options.getStream().getStreamIdentifier()
+                        : options.getStreamIdentifier(),
+                options.getGroupName());
+    }
+
+    private static CreateGroupRequest.Builder toAll(
+            SubscriptionName name, CreateReq.Options options) {
+        CreateReq.AllOptions all = options.getAll();
+        long first = all.hasEnd() ? END : all.getPosition().getCommitPosition();
+        CreateReq.AllOptions.FilterOptions filter = all.getFilter();
+        GroupDefinition.Builder events =
+                GroupDefinition.newBuilder()
+                        .setFilter(
+                                filter.hasEventType()
+                                        ? Filters.onTypes(
+                                                filter.getEventType().getRegex(),
+                                                filter.getEventType().getPrefixList())
+                                        : Filters.onStreams(
+                                                filter.getStreamIdentifier().getRegex(),
+                                                filter.getStreamIdentifier().getPrefixList()));
+        return SubscriptionSettings.of(
+                        name, options.getSettings(), SubscriptionSettings.position(first))
+                .toRequest(events.build())
+                .setStart(first < 0 ? atEnd() : after(first - 1));
+    }
+
+    @SuppressWarnings("deprecation") // The Node.js client sends only the old field.
+    private CreateGroupRequest.Builder toStream(SubscriptionName name, CreateReq.Options options) {
+        CreateReq.StreamOptions stream = options.getStream();
+        long first =
+                stream.hasEnd()
+                        ? END
+                        : Math.max(
+                                END,
+                                options.hasStream()
+                                        ? stream.getRevision()
+                                        : options.getSettings().getRevision());
+        return SubscriptionSettings.of(name, options.getSettings(), Long.toString(first))
+                .toRequest(GroupDefinition.newBuilder().setStream(name.stream()).build())
+                .setStart(first == END ? atEnd() : after(lastOrdinalBefore(name.stream(), first)));
+    }
+
+    /// {@return the ordinal of the last event below a revision; −1 if there is none}
+    private long lastOrdinalBefore(String stream, long revision) {
+        if (revision == 0) {
+            return -1;
+        }
+        ReadStreamRequest read =
+                ReadStreamRequest.newBuilder()
+                        .setStream(stream)
+                        .setFromVersion(revision - 1)
+                        .setDirection(Direction.BACKWARD)
+                        .setLimit(1)
+                        .setConsistency(Consistency.LINEARIZABLE)
+                        .build();
+        List<RecordedEvent> found = new ArrayList<>();
+        call.store()
+                .relay(
+                        EventStoreGrpc.getReadStreamMethod(),
+                        () -> found.isEmpty() ? read : null,
+                        page -> found.addAll(page.getEventsList()));
+        return found.isEmpty() ? -1 : found.getFirst().getOrdinal();
+    }
+
+    private static GroupStart atEnd() {
+        return GroupStart.newBuilder().setEnd(true).build();
+    }
+
+    private static GroupStart after(long ordinal) {
+        return ordinal < 0
+                ? GroupStart.getDefaultInstance()
+                : GroupStart.newBuilder()
+                        .setOrder(OrderStart.newBuilder().setOrdinal(ordinal))
+                        .build();
+    }
+
+    /// Serves `Update`. Its request has the fields of `Create`, without the filter. The start stays
+    /// as it is, since clients send a default for it.
+    public void update() {
+        CreateReq.Options options = call.request(CreateReq.parser()).getOptions();
+        SubscriptionName name = nameOf(options);
+        GroupStatus group = status(name);
+        SubscriptionSettings settings =
+                SubscriptionSettings.of(
+                        name,
+                        options.getSettings(),
+                        SubscriptionSettings.of(group).info().getStartFrom());
+        if (settings.mode() != group.getDefinition().getMode()) {
+            throw RefusedException.invalid(
+                    "consumer_strategy",
+                    "cannot be changed to or from DispatchToSingle; create another subscription");
+        }
+        CreateGroupRequest.Builder update =
+                settings.toRequest(group.getDefinition()).setExpectExisting(true);
+        update.getRetriesBuilder().clearBackoffMillis().clearParkedMax();
+        ask(name, ConsumerGroupsGrpc.getCreateGroupMethod(), update.build());
+        call.send(Empty.getDefaultInstance());
+    }
+
+    /// Serves `Delete`.
+    public void delete() {
+        DeleteReq.Options options = call.request(DeleteReq.parser()).getOptions();
+        SubscriptionName name =
+                SubscriptionName.of(
+                        options.hasAll(), options.getStreamIdentifier(), options.getGroupName());
+        ask(
+                name,
+                ConsumerGroupsGrpc.getDeleteGroupMethod(),
+                DeleteGroupRequest.newBuilder().setGroup(name.groupName()).build());
+        call.send(Empty.getDefaultInstance());
+    }
+
+    /// Serves `GetInfo`.
+    public void getInfo() {
+        GetInfoReq.Options options = call.request(GetInfoReq.parser()).getOptions();
+        GroupStatus group =
+                status(
+                        SubscriptionName.of(
+                                options.hasAll(),
+                                options.getStreamIdentifier(),
+                                options.getGroupName()));
+        call.send(
+                GetInfoResp.newBuilder()
+                        .setSubscriptionInfo(SubscriptionSettings.of(group).describe(group))
+                        .build());
+    }
+
+    /// Serves `List`. Consumers are not listed.
+    public void list() {
+        ListReq.Options options = call.request(ListReq.parser()).getOptions();
+        ListReq.StreamOption wanted = options.getListForStream();
+        String stream =
+                !options.hasListForStream()
+                        ? null
+                        : wanted.hasAll()
+                                ? SubscriptionName.ALL
+                                : StreamName.of(wanted.getStream()).name();
+        ListResp.Builder response = ListResp.newBuilder();
+        String token = "";
+        do {
+            ListGroupsResponse page =
+                    call.store()
+                            .retried(
+                                    ConsumerGroupsGrpc.getListGroupsMethod(),
+                                    ListGroupsRequest.newBuilder().setPageToken(token).build(),
+                                    call.deadline());
+            for (GroupStatus group : page.getGroupsList()) {
+                SubscriptionSettings settings = SubscriptionSettings.of(group);
+                if (settings.name().groupName().equals(group.getName())
+                        && (stream == null || stream.equals(settings.name().stream()))) {
+                    response.addSubscriptions(settings.describe(group));
+                }
+            }
+            token = page.getNextPageToken();
+        } while (!token.isEmpty());
+        if (stream != null && response.getSubscriptionsCount() == 0) {
+            throw new SubscriptionName(stream, "").missing();
+        }
+        call.send(response.build());
+    }
+
+    /// Serves `ReplayParked`. Its limit counts streams.
+    public void replayParked() {
+        ReplayParkedReq.Options options = call.request(ReplayParkedReq.parser()).getOptions();
+        SubscriptionName name =
+                SubscriptionName.of(
+                        options.hasAll(), options.getStreamIdentifier(), options.getGroupName());
+        ParkedSelection.Builder selection =
+                ParkedSelection.newBuilder()
+                        .setAll(!options.hasStopAt() || options.getStopAt() > PARKED_PAGE_MAX);
+        if (!selection.getAll()) {
+            ask(
+                            name,
+                            ConsumerGroupsGrpc.getListParkedStreamsMethod(),
+                            ListParkedStreamsRequest.newBuilder()
+                                    .setGroup(name.groupName())
+                                    .setLimit(PARKED_PAGE_MAX)
+                                    .build())
+                    .getStreamsList()
+                    .stream()
+                    .sorted(Comparator.comparingLong(ParkedStream::getParkedMicros))
+                    .limit(Math.max(0, options.getStopAt()))
+                    .forEach(parked ->
+                            selection
+                                    .addStreamsBuilder()
+                                    .setStream(parked.getStream())
+                                    .setPartitionKey(
+                                            parked.getPartitionKey().isEmpty()
+                                                    ? parked.getStream()
+                                                    : parked.getPartitionKey()));
+        }
+        if (selection.getAll() || selection.getStreamsCount() > 0) {
+            ask(
+                    name,
+                    ConsumerGroupsGrpc.getRetryParkedStreamsMethod(),
+                    RetryParkedStreamsRequest.newBuilder()
+                            .setGroup(name.groupName())
+                            .setSelection(selection)
+                            .build());
+        }
+        call.send(Empty.getDefaultInstance());
+    }
+
+    GroupStatus status(SubscriptionName name) {
+        return ask(
+                name,
+                ConsumerGroupsGrpc.getGetGroupMethod(),
+                GetGroupRequest.newBuilder().setGroup(name.groupName()).build());
+    }
+
+    private <Q, R> R ask(SubscriptionName name, MethodDescriptor<Q, R> method, Q request) {
+        try {
+            return call.store().retried(method, request, call.deadline());
+        } catch (RefusedException e) {
+            throw name.error(e.refusal());
+        }
+    }
+}

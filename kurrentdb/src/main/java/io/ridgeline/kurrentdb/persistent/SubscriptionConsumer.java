@@ -1,0 +1,274 @@
+package io.ridgeline.kurrentdb.persistent;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.ReadReq;
+import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.ReadResp;
+import io.kurrent.dbclient.proto.shared.Shared;
+import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.api.v1.ConsumeResponse;
+import io.ridgeline.api.v1.ConsumerGroupsGrpc;
+import io.ridgeline.api.v1.GroupStatus;
+import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.kurrentdb.call.FrontCall;
+import io.ridgeline.kurrentdb.event.EventIds;
+import io.ridgeline.kurrentdb.event.Events;
+import io.ridgeline.kurrentdb.event.StreamName;
+import io.ridgeline.kurrentdb.persistent.OpenEvents.Verdict;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.Uuids;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/// Serves `Read`: makes a consumer a member of the subscription's group, and sends the heartbeats
+/// for it. The messages of both sides are queued for the thread of the call.
+public final class SubscriptionConsumer {
+    private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// The client's buffer size is only an upper limit, and each acknowledgement searches the open
+    /// events.
+    private static final int BATCH_EVENTS_MAX = 500;
+
+    private final FrontCall call;
+    private final ReadReq.Options options;
+    private final SubscriptionSettings settings;
+    private final OpenEvents events;
+    private final ClientCall<ConsumeRequest, ConsumeResponse> member;
+
+    /// Has at most one message of each side, and their ends.
+    private final BlockingQueue<Runnable> inputs = new LinkedBlockingQueue<>();
+
+    private final Semaphore roomForRequest = new Semaphore(1);
+
+    private long heartbeatAtNanos;
+    private long timeoutAtNanos;
+
+    /// The number of batches that have timed out since the consumer's last message.
+    private int silentTimeouts;
+
+    private boolean hasLeft;
+
+    private SubscriptionConsumer(
+            FrontCall call, ReadReq.Options options, SubscriptionSettings settings) {
+        this.call = call;
+        this.options = options;
+        this.settings = settings;
+        events = new OpenEvents(settings.info().getMaxRetryCount() + 1, settings.firstRevision());
+        // The member outlives the consumer's call for a moment, to pass on its last
+        // acknowledgements.
+        Context ofCall = Context.current().fork().attach();
+        try {
+            member =
+                    call.store()
+                            .channel()
+                            .newCall(ConsumerGroupsGrpc.getConsumeMethod(), CallOptions.DEFAULT);
+        } finally {
+            Context.current().detach(ofCall);
+        }
+    }
+
+    /// Serves the call until the consumer leaves.
+    public static void serve(FrontCall call) {
+        ReadReq.Options options = call.request(ReadReq.parser()).getOptions();
+        SubscriptionName name =
+                SubscriptionName.of(
+                        options.hasAll(), options.getStreamIdentifier(), options.getGroupName());
+        GroupStatus group = new SubscriptionCommands(call).status(name);
+        SubscriptionSettings settings = SubscriptionSettings.of(group);
+        int consumersMax = settings.info().getMaxSubscriberCount();
+        if (consumersMax > 0 && group.getMemberCount() >= consumersMax) {
+            throw name.full();
+        }
+        new SubscriptionConsumer(call, options, settings).run(group.getName());
+    }
+
+    private void run(String group) {
+        member.start(new GroupListener(), new Metadata());
+        try {
+            send(
+                    ConsumeRequest.newBuilder()
+                            .setJoin(
+                                    ConsumeRequest.Join.newBuilder()
+                                            .setGroup(group)
+                                            .setBatchEvents(
+                                                    Math.clamp(
+                                                            options.getBufferSize(),
+                                                            1,
+                                                            BATCH_EVENTS_MAX))));
+            member.request(1);
+            call.fork(this::receive);
+            while (!hasLeft) {
+                step();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            if (events.isOpen()) {
+                send(ConsumeRequest.newBuilder().setAck(events.answer()));
+            }
+            member.halfClose();
+            // The end of the call follows the messages that are still queued.
+            member.request(Integer.MAX_VALUE);
+            roomForRequest.release(Integer.MAX_VALUE / 2);
+        }
+    }
+
+    private void step() throws InterruptedException {
+        long timeoutNanos =
+                TimeUnit.MILLISECONDS.toNanos(settings.info().getMessageTimeoutMilliseconds());
+        boolean mayTimeOut = events.isOpen() && timeoutNanos > 0;
+        long now = System.nanoTime();
+        Runnable input =
+                inputs.poll(
+                        Math.min(
+                                heartbeatAtNanos - now,
+                                mayTimeOut ? timeoutAtNanos - now : Long.MAX_VALUE),
+                        TimeUnit.NANOSECONDS);
+        if (input != null) {
+            input.run();
+        }
+        now = System.nanoTime();
+        if (!mayTimeOut) {
+            timeoutAtNanos = now + timeoutNanos;
+        } else if (now - timeoutAtNanos >= 0) {
+            onTimeout();
+        }
+        if (events.isSettled()) {
+            send(ConsumeRequest.newBuilder().setAck(events.answer()));
+        } else if (now - heartbeatAtNanos >= 0) {
+            send(ConsumeRequest.newBuilder());
+        }
+    }
+
+    /// A consumer may leave one event unanswered until it is parked. One that stays silent for
+    /// longer is probably gone without closing its connection, and would have all its streams
+    /// parked.
+    private void onTimeout() {
+        if (++silentTimeouts > settings.info().getMaxRetryCount() + 2) {
+            throw settings.name()
+                    .dropped("it has let " + silentTimeouts + " messages in a row time out");
+        }
+        events.failUnsettled(
+                "not acknowledged within the message timeout of "
+                        + settings.info().getMessageTimeoutMilliseconds()
+                        + " ms");
+    }
+
+    private void send(ConsumeRequest.Builder request) {
+        heartbeatAtNanos = System.nanoTime() + HEARTBEAT_NANOS;
+        member.sendMessage(request.build());
+    }
+
+    /// Runs on a thread of its own.
+    private void receive() {
+        try {
+            while (true) {
+                roomForRequest.acquireUninterruptibly();
+                ReadReq request = call.receive(ReadReq.parser());
+                if (request == null) {
+                    return;
+                }
+                inputs.add(() -> {
+                    roomForRequest.release();
+                    onRequest(request);
+                });
+            }
+        } finally {
+            inputs.add(() -> hasLeft = true);
+        }
+    }
+
+    private void onRequest(ReadReq request) {
+        silentTimeouts = 0;
+        switch (request.getContentCase()) {
+            case ACK -> settle(request.getAck().getIdsList(), Verdict.HANDLED, "");
+            case NACK ->
+                    settle(
+                            request.getNack().getIdsList(),
+                            verdictOf(request.getNack()),
+                            request.getNack().getReason());
+            case OPTIONS, CONTENT_NOT_SET ->
+                    throw RefusedException.invalid(
+                            "message", "must be an ack or a nack, except for the first one");
+        }
+    }
+
+    private Verdict verdictOf(ReadReq.Nack nack) {
+        return switch (nack.getAction()) {
+            case Skip -> Verdict.HANDLED;
+            case Park -> Verdict.PARK;
+            case Retry, Unknown, UNRECOGNIZED -> Verdict.RETRY;
+            case Stop -> throw settings.name().dropped("the consumer has asked to stop");
+        };
+    }
+
+    private void settle(List<Shared.UUID> ids, Verdict verdict, String reason) {
+        ids.forEach(id -> events.settle(Uuids.encode(EventIds.parse(id)), verdict, reason));
+    }
+
+    private void onResponse(ConsumeResponse response) {
+        if (response.hasJoined()) {
+            call.send(
+                    ReadResp.newBuilder()
+                            .setSubscriptionConfirmation(
+                                    ReadResp.SubscriptionConfirmation.newBuilder()
+                                            .setSubscriptionId(
+                                                    settings.name().stream()
+                                                            + "::"
+                                                            + settings.name().group()))
+                            .build());
+        } else if (response.hasBatch()) {
+            // No heartbeat is sent meanwhile, so the group replaces a consumer that does not read.
+            call.awaitReady();
+            for (RecordedEvent event : events.open(response.getBatch())) {
+                call.send(toResponse(event, response.getBatch().getAttempt() - 1));
+            }
+        }
+        member.request(1);
+    }
+
+    private ReadResp toResponse(RecordedEvent event, int retries) {
+        return ReadResp.newBuilder()
+                .setEvent(
+                        ReadResp.ReadEvent.newBuilder()
+                                .setCommitPosition(event.getOrdinal())
+                                .setRetryCount(retries)
+                                .setEvent(
+                                        ReadResp.ReadEvent.RecordedEvent.newBuilder()
+                                                .setId(
+                                                        EventIds.of(
+                                                                event,
+                                                                options.getUuidOption()
+                                                                        .hasString()))
+                                                .setStreamIdentifier(
+                                                        StreamName.identifierOf(event.getStream()))
+                                                .setStreamRevision(event.getVersion())
+                                                .setCommitPosition(event.getOrdinal())
+                                                .setPreparePosition(event.getOrdinal())
+                                                .putAllMetadata(Events.systemMetadata(event))
+                                                .setCustomMetadata(event.getMetadata())
+                                                .setData(event.getData())))
+                .build();
+    }
+
+    private final class GroupListener extends ClientCall.Listener<ConsumeResponse> {
+        @Override
+        public void onMessage(ConsumeResponse response) {
+            inputs.add(() -> onResponse(response));
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            inputs.add(() -> {
+                throw settings.name().error(Refusal.from(status.asRuntimeException(trailers)));
+            });
+        }
+    }
+}

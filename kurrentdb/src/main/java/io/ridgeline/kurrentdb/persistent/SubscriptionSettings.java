@@ -1,0 +1,194 @@
+package io.ridgeline.kurrentdb.persistent;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.CreateReq;
+import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.SubscriptionInfo;
+import io.ridgeline.api.v1.CreateGroupRequest;
+import io.ridgeline.api.v1.GroupDefinition;
+import io.ridgeline.api.v1.GroupMemberStatus;
+import io.ridgeline.api.v1.GroupMode;
+import io.ridgeline.api.v1.GroupState;
+import io.ridgeline.api.v1.GroupStatus;
+import io.ridgeline.api.v1.RetryPolicy;
+import io.ridgeline.runtime.refusal.RefusedException;
+import java.util.Base64;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The settings of a persistent subscription. Its group keeps them in a label, in the form that
+/// clients get back.
+///
+/// @param info only the names and the settings are set
+record SubscriptionSettings(SubscriptionInfo info) {
+    private static final String LABEL = "kurrentdb";
+    private static final String SINGLE = "DispatchToSingle";
+    private static final Set<String> STRATEGIES = Set.of(SINGLE, "RoundRobin", "Pinned");
+    private static final long TICKS_PER_MILLI = 10_000;
+    private static final int DEFAULT_TIMEOUT_MILLIS = 30_000;
+
+    /// The limits of a group's retry policy.
+    private static final int ATTEMPTS_MAX = 1_000_000;
+
+    private static final int PARKED_MAX = 1_000;
+
+    /// {@return the settings in a request}
+    ///
+    /// @param start the first event, as clients print it
+    /// @throws RefusedException if a group cannot do what they ask for
+    @SuppressWarnings("deprecation") // Most clients send the strategy only in its old form.
+    static SubscriptionSettings of(SubscriptionName name, CreateReq.Settings given, String start) {
+        String strategy =
+                given.getConsumerStrategy().isEmpty()
+                        ? given.getNamedConsumerStrategy().name()
+                        : given.getConsumerStrategy();
+        if (!STRATEGIES.contains(strategy)) {
+            throw RefusedException.invalid(
+                    "consumer_strategy",
+                    "Ridgeline divides events only by stream; use Pinned, RoundRobin or DispatchToSingle instead of "
+                            + strategy);
+        } else if (given.getMaxRetryCount() < 0) {
+            throw RefusedException.invalid("max_retry_count", "is negative");
+        }
+        return new SubscriptionSettings(
+                SubscriptionInfo.newBuilder()
+                        .setEventSource(name.stream())
+                        .setGroupName(name.group())
+                        .setStartFrom(start)
+                        .setNamedConsumerStrategy(strategy)
+                        .setMaxRetryCount(Math.min(given.getMaxRetryCount(), ATTEMPTS_MAX - 1))
+                        .setMaxSubscriberCount(given.getMaxSubscriberCount())
+                        .setMessageTimeoutMilliseconds(
+                                millis(given.getMessageTimeoutMs(), given.getMessageTimeoutTicks()))
+                        .setCheckPointAfterMilliseconds(
+                                millis(
+                                        given.getCheckpointAfterMs(),
+                                        given.getCheckpointAfterTicks()))
+                        .setMinCheckPointCount(given.getMinCheckpointCount())
+                        .setMaxCheckPointCount(given.getMaxCheckpointCount())
+                        .setResolveLinkTos(given.getResolveLinks())
+                        .setExtraStatistics(given.getExtraStatistics())
+                        .setLiveBufferSize(given.getLiveBufferSize())
+                        .setBufferSize(given.getHistoryBufferSize())
+                        .setReadBatchSize(given.getReadBatchSize())
+                        .build());
+    }
+
+    /// A request has only one of the two.
+    private static int millis(int millis, long ticks) {
+        return Math.clamp(millis + ticks / TICKS_PER_MILLI, 0, Integer.MAX_VALUE);
+    }
+
+    /// {@return the settings of a group} One that was created in another way is a subscription to
+    /// `$all`.
+    static SubscriptionSettings of(GroupStatus group) {
+        SubscriptionInfo stored = stored(group);
+        SubscriptionInfo.Builder info =
+                stored != null
+                        ? stored.toBuilder()
+                        : SubscriptionInfo.newBuilder()
+                                .setEventSource(SubscriptionName.ALL)
+                                .setGroupName(group.getName())
+                                .setStartFrom(position(0))
+                                .setMessageTimeoutMilliseconds(DEFAULT_TIMEOUT_MILLIS)
+                                .setNamedConsumerStrategy(
+                                        group.getDefinition().getMode()
+                                                        == GroupMode.GROUP_MODE_SHARED
+                                                ? "Pinned"
+                                                : SINGLE);
+        return new SubscriptionSettings(
+                info.setMaxRetryCount(group.getRetries().getAttempts() - 1).build());
+    }
+
+    private static @Nullable SubscriptionInfo stored(GroupStatus group) {
+        String label = group.getDefinition().getLabelsMap().get(LABEL);
+        try {
+            return label == null
+                    ? null
+                    : SubscriptionInfo.parseFrom(Base64.getDecoder().decode(label));
+        } catch (InvalidProtocolBufferException | IllegalArgumentException _) {
+            // Another application uses the label.
+            return null;
+        }
+    }
+
+    /// {@return an ordinal as a position in `$all`}
+    static String position(long ordinal) {
+        return "C:" + ordinal + "/P:" + ordinal;
+    }
+
+    SubscriptionName name() {
+        return new SubscriptionName(info.getEventSource(), info.getGroupName());
+    }
+
+    /// {@return the mode of the group} One stream has one consumer at a time, whatever the
+    /// strategy.
+    GroupMode mode() {
+        return name().isToAll() && !info.getNamedConsumerStrategy().equals(SINGLE)
+                ? GroupMode.GROUP_MODE_SHARED
+                : GroupMode.GROUP_MODE_EXCLUSIVE;
+    }
+
+    /// {@return the lowest revision to send} It matters for a subscription that begins beyond the
+    /// end of its stream.
+    long firstRevision() {
+        return info.getStartFrom().matches("[0-9]{1,18}") ? Long.parseLong(info.getStartFrom()) : 0;
+    }
+
+    /// {@return a request that gives a group these settings} As in KurrentDB, retries follow at
+    /// once, and parked events stop no others.
+    ///
+    /// @param events the definition without mode and label
+    CreateGroupRequest.Builder toRequest(GroupDefinition events) {
+        return CreateGroupRequest.newBuilder()
+                .setGroup(name().groupName())
+                .setDefinition(
+                        events.toBuilder()
+                                .setMode(mode())
+                                .putLabels(
+                                        LABEL,
+                                        Base64.getEncoder().encodeToString(info.toByteArray())))
+                .setRetries(
+                        RetryPolicy.newBuilder()
+                                .setAttempts(info.getMaxRetryCount() + 1)
+                                .setBackoffMillis(1)
+                                .setParkedMax(PARKED_MAX));
+    }
+
+    /// {@return the settings, with the state of their group}
+    SubscriptionInfo describe(GroupStatus group) {
+        SubscriptionInfo.Builder described =
+                info.toBuilder()
+                        .setStatus(statusOf(group))
+                        .setAveragePerSecond((int) Math.round(group.getEventsPerSecond()))
+                        .setTotalItems(group.getHandledEvents())
+                        .setParkedMessageCount(group.getParkedStreams())
+                        .setRetryBufferCount(group.getRetryingStreams())
+                        .setReadBufferCount(Math.clamp(group.getLagEvents(), 0, Integer.MAX_VALUE));
+        if (name().isToAll() && group.getCheckpointOrdinal() >= 0) {
+            described.setLastCheckpointedEventPosition(position(group.getCheckpointOrdinal()));
+        }
+        int inFlight = 0;
+        for (GroupMemberStatus member : group.getMembersList()) {
+            inFlight += member.getEventsInFlight();
+            described
+                    .addConnectionsBuilder()
+                    .setFrom(member.getName())
+                    .setConnectionName(member.getName())
+                    .setTotalItems(member.getHandledEvents())
+                    .setInFlightMessages(member.getEventsInFlight());
+        }
+        return described
+                .setTotalInFlightMessages(inFlight)
+                .setOutstandingMessagesCount(inFlight)
+                .build();
+    }
+
+    private static String statusOf(GroupStatus group) {
+        if (group.getState() == GroupState.GROUP_STATE_PAUSED) {
+            return "Paused";
+        } else if (group.getState() == GroupState.GROUP_STATE_STOPPED) {
+            return "Stopped";
+        }
+        return group.getLagEvents() > 0 ? "Behind" : "Live";
+    }
+}

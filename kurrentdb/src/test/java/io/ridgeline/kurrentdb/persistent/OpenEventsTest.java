@@ -1,0 +1,112 @@
+package io.ridgeline.kurrentdb.persistent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.api.v1.ConsumeResponse;
+import io.ridgeline.kurrentdb.persistent.OpenEvents.Verdict;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// An event is written as its stream and its ordinal, such as `a1`. That text is also its id.
+class OpenEventsTest {
+    private final OpenEvents events = new OpenEvents(3, 0);
+    private long generation = 1;
+
+    /// {@return the events that the consumer gets}
+    private List<String> open(int attempt, String... names) {
+        ConsumeResponse.Batch.Builder batch =
+                ConsumeResponse.Batch.newBuilder().setGeneration(generation).setAttempt(attempt);
+        for (String name : names) {
+            batch.addEventsBuilder()
+                    .setId(ByteString.copyFromUtf8(name))
+                    .setStream(name.substring(0, 1))
+                    .setOrdinal(Long.parseLong(name.substring(1)));
+        }
+        return events.open(batch.build()).stream()
+                .map(event -> event.getId().toStringUtf8())
+                .toList();
+    }
+
+    private void settle(Verdict verdict, String... names) {
+        for (String name : names) {
+            events.settle(ByteString.copyFromUtf8(name), verdict, "why");
+        }
+    }
+
+    private String answer() {
+        assertThat(events.isSettled()).isTrue();
+        ConsumeRequest.Ack ack = events.answer();
+        return ack.getHandled()
+                + (ack.hasError() ? " " + ack.getError() : "")
+                + (ack.getPark() ? " park" : "");
+    }
+
+    @Test
+    void aBatchWaitsForAllItsEventsInAnyOrder() {
+        open(1, "a1", "a2", "b3");
+        settle(Verdict.HANDLED, "b3", "a1", "a1", "z9");
+        assertThat(events.isSettled()).isFalse();
+        settle(Verdict.HANDLED, "a2");
+        assertThat(answer()).isEqualTo("3");
+    }
+
+    @Test
+    void onlyFailedEventsAreSentAgain() {
+        open(1, "a1", "a2", "a3", "a4");
+        settle(Verdict.HANDLED, "a1", "a3");
+        settle(Verdict.RETRY, "a2", "a4");
+        assertThat(answer()).isEqualTo("1 why");
+        assertThat(open(2, "a2")).containsExactly("a2");
+        settle(Verdict.HANDLED, "a2");
+        assertThat(answer()).isEqualTo("1");
+        assertThat(open(1, "a3", "a4", "a5")).isEmpty();
+        assertThat(answer()).isEqualTo("1 why");
+        assertThat(open(2, "a4")).containsExactly("a4");
+    }
+
+    @Test
+    void theEventsBehindAParkedOneAreSentAgainWithIt() {
+        open(1, "a1", "a2", "b3");
+        settle(Verdict.PARK, "a1");
+        settle(Verdict.HANDLED, "a2", "b3");
+        assertThat(answer()).isEqualTo("0 why park");
+        assertThat(open(1, "b3", "a1", "a2")).containsExactly("a1", "a2");
+    }
+
+    @Test
+    void theLastTimeoutParks() {
+        open(3, "a1");
+        events.failUnsettled("late");
+        assertThat(answer()).isEqualTo("0 late park");
+    }
+
+    @Test
+    void aLateAcknowledgementSparesTheRetry() {
+        open(1, "a1", "a2");
+        events.failUnsettled("late");
+        assertThat(answer()).isEqualTo("0 late");
+        settle(Verdict.HANDLED, "a2");
+        assertThat(open(1, "a2")).isEmpty();
+        assertThat(answer()).isEqualTo("1");
+    }
+
+    @Test
+    void verdictsEndWithTheirGeneration() {
+        open(1, "a1", "a2");
+        settle(Verdict.RETRY, "a1");
+        settle(Verdict.HANDLED, "a2");
+        answer();
+        generation++;
+        assertThat(open(1, "a1", "a2")).containsExactly("a1", "a2");
+    }
+
+    @Test
+    void aConsumerThatLeavesKeepsOnlyWhatItHasHandledInOrder() {
+        open(1, "a1", "a2", "a3");
+        settle(Verdict.HANDLED, "a1", "a3");
+        assertThat(events.answer())
+                .isEqualTo(ConsumeRequest.Ack.newBuilder().setGeneration(1).setHandled(1).build());
+    }
+}
