@@ -12,6 +12,8 @@ import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.call.KurrentMethod;
 import io.ridgeline.kurrentdb.discovery.Gossip;
 import io.ridgeline.kurrentdb.discovery.ServerFeatures;
+import io.ridgeline.kurrentdb.persistent.SubscriptionCommands;
+import io.ridgeline.kurrentdb.persistent.SubscriptionConsumer;
 import io.ridgeline.kurrentdb.read.ReadCall;
 import io.ridgeline.kurrentdb.write.AppendCall;
 import io.ridgeline.kurrentdb.write.AppendSessionCall;
@@ -76,15 +78,16 @@ final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder
             case DELETE -> DeleteCall.delete(call);
             case TOMBSTONE -> DeleteCall.tombstone(call);
             case APPEND_SESSION -> AppendSessionCall.serve(call);
-            case PERSISTENT_CREATE,
-                    PERSISTENT_UPDATE,
-                    PERSISTENT_DELETE,
-                    PERSISTENT_READ,
-                    PERSISTENT_GET_INFO,
-                    PERSISTENT_REPLAY_PARKED,
-                    PERSISTENT_LIST,
-                    PERSISTENT_RESTART_SUBSYSTEM ->
-                    throw ClientErrors.unsupported("use a consumer group");
+            case PERSISTENT_READ -> SubscriptionConsumer.serve(call);
+            case PERSISTENT_CREATE -> new SubscriptionCommands(call).create();
+            case PERSISTENT_UPDATE -> new SubscriptionCommands(call).update();
+            case PERSISTENT_DELETE -> new SubscriptionCommands(call).delete();
+            case PERSISTENT_GET_INFO -> new SubscriptionCommands(call).getInfo();
+            case PERSISTENT_LIST -> new SubscriptionCommands(call).list();
+            case PERSISTENT_REPLAY_PARKED -> new SubscriptionCommands(call).replayParked();
+            case PERSISTENT_RESTART_SUBSYSTEM ->
+                    throw ClientErrors.unsupported(
+                            "persistent subscriptions are consumer groups, which need no restart; see 'ridgeline group list' for their state");
         }
     }
 
