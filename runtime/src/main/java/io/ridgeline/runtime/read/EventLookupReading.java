@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.read;
 
+import io.ridgeline.api.v1.Consistency;
+
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.runtime.call.StreamingCall.Step;
@@ -91,9 +93,10 @@ final class EventLookupReading implements Reading {
     }
 
     /// Makes the call wait, in the partitions that it searches, until this replica has all events
-    /// that the client has already seen.
+    /// that the client has already seen, or that were acknowledged before.
     private void requestReadIndexes() {
-        if (!received.hasVisible()) {
+        boolean isLatest = received.getConsistency() == Consistency.LINEARIZABLE;
+if (!received.hasVisible() && !isLatest) {
             return;
         }
         String key = received.getPartitionKey();
@@ -107,7 +110,9 @@ final class EventLookupReading implements Reading {
                 new Positions(partitions).sequences("visible", received.getVisible(), searched);
         for (Partition partition : searched) {
             Long sequence = visible.get(partition.id());
-            if (sequence != null) {
+            if (isLatest) {
+ readIndexes.requireLatest(partition, key, sequence == null ? -1 : sequence, context.deadlineNanos());
+} else if (sequence != null) {
                 readIndexes.require(partition, sequence, context.deadlineNanos());
             }
         }
