@@ -33,6 +33,7 @@ import io.ridgeline.client.internal.Nodes;
 import io.ridgeline.client.internal.OpenCalls;
 import io.ridgeline.client.internal.ServerAddress;
 import io.ridgeline.client.internal.SessionPosition;
+import io.ridgeline.client.internal.StreamLister;
 import io.ridgeline.client.internal.UnaryCalls;
 import io.ridgeline.client.internal.Utf8;
 import io.ridgeline.client.internal.Watchdog;
@@ -351,7 +352,7 @@ public final class RidgelineClient implements AutoCloseable {
                         .setPrefix(Utf8.checked(name))
                         .setWholeName(true)
                         .build();
-        return StreamPage.of(listStreams(request).getStreamsList(), "").streams().stream()
+        return StreamLister.pageOf(listStreams(request).getStreamsList(), "").streams().stream()
                 .filter(found -> found.stream().equals(name) && found.partitionKey().equals(name))
                 .findFirst();
     }

@@ -1,8 +1,6 @@
 package io.ridgeline.client;
 
-import io.ridgeline.api.v1.StreamSummary;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /// A page of the list of streams, in the order of their names and then of their partition keys, by
@@ -32,18 +30,4 @@ public record StreamPage(List<Summary> streams, String nextPageToken) {
             long lastVersion,
             long events,
             Instant lastChange) {}
-
-    static StreamPage of(List<StreamSummary> streams, String nextPageToken) {
-        return new StreamPage(streams.stream().map(StreamPage::summary).toList(), nextPageToken);
-    }
-
-    private static Summary summary(StreamSummary stream) {
-        return new Summary(
-                stream.getStream(),
-                stream.getPartitionKey(),
-                stream.getPartition(),
-                stream.getLastVersion(),
-                stream.getEvents(),
-                Instant.EPOCH.plus(stream.getLastChangeMicros(), ChronoUnit.MICROS));
-    }
 }

@@ -1,5 +1,7 @@
 package io.ridgeline.admin.json;
 
+import java.util.Locale;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -88,7 +90,7 @@ public final class JsonText {
     }
 
     /// {@return whether a text is exactly one JSON value, with optional whitespace around it}
-    static boolean isValue(String text) {
+    public static boolean isValue(String text) {
         if (text.startsWith("\uFEFF")) {
             // The library skips a byte order mark, which is not valid JSON.
             return false;
@@ -105,7 +107,13 @@ public final class JsonText {
         }
     }
 
-    /// {@return whether a text is safe to print}
+    /// {@return whether the content type of an event stands for JSON}
+public static boolean isJsonType(String contentType) {
+ String mediaType = contentType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+ return mediaType.isEmpty() || mediaType.endsWith("/json") || mediaType.endsWith("+json");
+}
+
+/// {@return whether a text is safe to print}
     public static boolean isPrintable(String text) {
         return text.chars().noneMatch(c -> Character.isISOControl(c) && c != '\n' && c != '\t');
     }

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.command;
 
+import io.ridgeline.admin.input.Uuids;
 import io.ridgeline.client.Position;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.command;
 
+import io.ridgeline.admin.input.Encodings;
 import io.ridgeline.admin.SystemErrors;
 import java.io.IOException;
 import java.io.InputStream;

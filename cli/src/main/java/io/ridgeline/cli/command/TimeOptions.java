@@ -1,5 +1,6 @@
 package io.ridgeline.cli.command;
 
+import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.cli.output.Terminal;
 import java.time.DateTimeException;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.load;
 
+import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Tag;

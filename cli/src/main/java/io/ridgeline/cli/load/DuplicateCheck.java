@@ -1,5 +1,6 @@
 package io.ridgeline.cli.load;
 
+import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.RecordedEvent;
 import java.nio.ByteBuffer;

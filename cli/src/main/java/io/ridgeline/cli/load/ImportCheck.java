@@ -1,5 +1,7 @@
 package io.ridgeline.cli.load;
 
+import io.ridgeline.admin.input.EventHasher;
+import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;

@@ -1,5 +1,8 @@
 package io.ridgeline.cli.load;
 
+import io.ridgeline.admin.input.RepeatedLineCounter;
+import io.ridgeline.admin.input.InputEvent;
+import io.ridgeline.admin.input.EventSource;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.kurrent.dbclient.KurrentDBClient;

@@ -36,7 +36,7 @@ public final class Slots {
         return (int) (hash(partitionKey, 0) >>> 48);
     }
 
-    static long hash(byte[] key, long seed) {
+    public static long hash(byte[] key, long seed) {
         int at = 0;
         long hash = seed + PRIME_5;
         if (key.length >= 32) {

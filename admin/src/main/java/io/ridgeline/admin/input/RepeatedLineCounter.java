@@ -1,18 +1,18 @@
-package io.ridgeline.cli.load;
+package io.ridgeline.admin.input;
 
-import io.ridgeline.spi.event.XxHash64;
+import io.ridgeline.client.internal.Slots;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 
 /// Counts equal lines by a 64-bit hash, with 8 bytes per different line. A collision is harmless:
 /// the lines still get different ids, because these depend on the complete content.
-final class RepeatedLineCounter {
+public final class RepeatedLineCounter {
     /// The limit for a table of 2^27 entries of 8 bytes, half of them used.
     static final int DISTINCT_MAX = 1 << 26;
 
     private final int distinctMax;
-    private long[] table = new long[1 << 12];
+    private long[] table = new long[1 << 4];
     private int distinct;
     private final Map<Long, Long> repeated = new java.util.HashMap<>();
 
@@ -27,7 +27,7 @@ final class RepeatedLineCounter {
     /// {@return how often the hash has been added before}
     ///
     /// @throws IllegalStateException above the limit
-    long countAndAdd(long hash) {
+    public long countAndAdd(long hash) {
         // Zero marks a free entry.
         long key = hash == 0 ? 1 : hash;
         int at = place(table, key);
@@ -48,17 +48,17 @@ final class RepeatedLineCounter {
     }
 
     /// {@return a counter that takes a small share of the heap at most}
-    static RepeatedLineCounter withinHeap() {
+    public static RepeatedLineCounter withinHeap() {
         return new RepeatedLineCounter(
                 (int) Math.min(DISTINCT_MAX, Runtime.getRuntime().maxMemory() / 256));
     }
 
     /// {@return how often some texts have been added before} Above the limit, new ones are not
     /// counted.
-    long countAndAdd(String... texts) {
+    public long countAndAdd(String... texts) {
         long hash = 0;
         for (String text : texts) {
-            hash = XxHash64.hash(text.getBytes(StandardCharsets.UTF_8), hash + 1);
+            hash = Slots.hash(text.getBytes(StandardCharsets.UTF_8), hash + 1);
         }
         return distinct == distinctMax && table[place(table, hash)] == 0 ? 0 : countAndAdd(hash);
     }

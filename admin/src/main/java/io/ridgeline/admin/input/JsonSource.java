@@ -1,4 +1,7 @@
-package io.ridgeline.cli.load;
+package io.ridgeline.admin.input;
+
+import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
@@ -8,7 +11,6 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.ridgeline.admin.json.JsonText;
-import io.ridgeline.cli.command.JsonProblems;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Base64;
@@ -16,22 +18,24 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads events from JSON: one object per line, objects over several lines, or one array. Invalid
 /// input causes an [InputException].
-abstract class JsonSource implements EventSource {
+public abstract class JsonSource implements EventSource {
     /// The nesting of an event: its object, and the array around it.
     private static final int LEVELS_AROUND_DATA = 2;
 
     private static final JsonFactory FACTORY = JsonText.factory(LEVELS_AROUND_DATA);
 
     private final TextReader text;
-    final JsonParser parser;
+    private final int itemsMax;
+final JsonParser parser;
     private boolean started;
     private boolean inArray;
 
     /// The first line of the current event; 0 between events.
     private long line;
 
-    JsonSource(InputStream in) throws IOException {
-        this.text = new TextReader(in);
+    JsonSource(InputStream in, InputLimits limits) throws IOException {
+        this.text = new TextReader(in, limits);
+        this.itemsMax = limits.itemsMax();
         this.parser = FACTORY.createParser(text);
     }
 
@@ -90,8 +94,42 @@ abstract class JsonSource implements EventSource {
         }
     }
 
-    private InputEvent readEvent(JsonToken first) throws IOException {
-        int depthAround = inArray ? 1 : 0;
+    /// Reads the whole input as one object that has an array of events among its fields. Use it
+/// instead of [#next].
+///
+/// @param eventsField the name of the array
+/// @param others gets the name and the JSON text of each other field
+public final void readObject(String eventsField, Consumer<InputEvent> events, BiConsumer<String, String> others) throws IOException {
+    try {
+        if (parser.nextToken() != JsonToken.START_OBJECT) {
+            throw InputException.fatal(1, "expected an object with the field " + eventsField);
+        }
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            String name = parser.currentName();
+            JsonToken value = parser.nextToken();
+            if (!name.equals(eventsField)) {
+                others.accept(name, raw());
+                text.release(parser.currentLocation().getCharOffset());
+            } else if (value != JsonToken.START_ARRAY) {
+                throw InputException.fatal(lineOfToken(), name + " is not an array");
+            } else {
+                while (parser.nextToken() != JsonToken.END_ARRAY) {
+                    line = lineOfToken();
+                    events.accept(readEvent(parser.currentToken()));
+                    line = 0;
+                }
+            }
+        }
+        if (parser.nextToken() != null) {
+            throw InputException.fatal(lineOfToken(), "there is text after the object");
+        }
+    } catch (JsonProcessingException e) {
+        throw malformed(e);
+    }
+}
+
+private InputEvent readEvent(JsonToken first) throws IOException {
+        int depthAround = parser.getParsingContext().getNestingDepth() - (first.isStructStart() ? 1 : 0);
         reset();
         try {
             if (first != JsonToken.START_OBJECT) {
@@ -123,7 +161,14 @@ abstract class JsonSource implements EventSource {
         return new InputException(line, message);
     }
 
-    /// Explains an error of the JSON library.
+    /// Refuses an event that has too many tags or attributes.
+final void requireFew(int count, String items) {
+    if (count > itemsMax) {
+        throw InputException.tooLarge(line, "an event has more than " + itemsMax + " " + items);
+    }
+}
+
+/// Explains an error of the JSON library.
     private InputException malformed(JsonProcessingException e) {
         if (e instanceof StreamConstraintsException) {
             return InputException.fatal(

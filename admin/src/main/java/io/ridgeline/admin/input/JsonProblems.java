@@ -1,4 +1,4 @@
-package io.ridgeline.cli.command;
+package io.ridgeline.admin.input;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;

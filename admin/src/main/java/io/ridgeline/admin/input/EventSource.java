@@ -1,4 +1,4 @@
-package io.ridgeline.cli.load;
+package io.ridgeline.admin.input;
 
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.ridgeline.cli.command;
+package io.ridgeline.admin.input;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;

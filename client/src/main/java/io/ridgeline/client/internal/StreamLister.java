@@ -1,10 +1,13 @@
-package io.ridgeline.client;
+package io.ridgeline.client.internal;
 
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.StreamName;
 import io.ridgeline.api.v1.StreamSummary;
+import io.ridgeline.client.StreamPage;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableMap;
@@ -19,23 +22,27 @@ import java.util.regex.Pattern;
 /// tokens sort like their streams. If a node has no index of names, the list continues with the
 /// server's scan, whose token follows after a `/`; streams up to the name are then left out. Any
 /// other token belongs to a scan from the start.
-final class StreamLister {
+public final class StreamLister {
     private static final Pattern TOKEN = Pattern.compile("(n([0-9a-f]*)-([0-9a-f]*))(?:/(.+))?");
     private static final int LIMIT_DEFAULT = 100;
 
     private final Function<ListStreamsRequest, ListStreamsResponse> anyNode;
     private final ListStreamsRequest request;
 
-    /// @param anyNode sends a request to a node that accepts it
+    /// Creates a lister.
+///
+/// @param anyNode sends a request to a node that accepts it
     /// @param request has the prefix and the limit
-    StreamLister(
+    public StreamLister(
             Function<ListStreamsRequest, ListStreamsResponse> anyNode, ListStreamsRequest request) {
         this.anyNode = anyNode;
         this.request = request;
     }
 
-    /// @param token empty for the first page
-    StreamPage page(String token) {
+    /// {@return the page at a token}
+///
+/// @param token empty for the first page
+    public StreamPage page(String token) {
         Matcher parts = TOKEN.matcher(token);
         if (token.isEmpty()) {
             return byName("", StreamName.getDefaultInstance());
@@ -80,7 +87,7 @@ final class StreamLister {
             streams.pollLastEntry();
             end = streams.lastKey();
         }
-        return StreamPage.of(List.copyOf(streams.values()), end);
+        return pageOf(List.copyOf(streams.values()), end);
     }
 
     private ListStreamsResponse askByName(StreamName after, List<Integer> partitions) {
@@ -102,7 +109,7 @@ final class StreamLister {
     /// @param listedThrough the token of the last stream that was listed by name; empty for none
     private static StreamPage scanned(String listedThrough, ListStreamsResponse page) {
         String next = page.getNextPageToken();
-        return StreamPage.of(
+        return pageOf(
                 page.getStreamsList().stream()
                         .filter(stream -> token(stream).compareTo(listedThrough) > 0)
                         .toList(),
@@ -123,5 +130,20 @@ final class StreamLister {
 
     private static String text(String hex) {
         return new String(HexFormat.of().parseHex(hex), StandardCharsets.UTF_8);
+    }
+
+    /// {@return a page with the streams of a response}
+    public static StreamPage pageOf(List<StreamSummary> streams, String nextPageToken) {
+        return new StreamPage(streams.stream().map(StreamLister::summary).toList(), nextPageToken);
+    }
+
+    private static StreamPage.Summary summary(StreamSummary stream) {
+        return new StreamPage.Summary(
+                stream.getStream(),
+                stream.getPartitionKey(),
+                stream.getPartition(),
+                stream.getLastVersion(),
+                stream.getEvents(),
+                Instant.EPOCH.plus(stream.getLastChangeMicros(), ChronoUnit.MICROS));
     }
 }

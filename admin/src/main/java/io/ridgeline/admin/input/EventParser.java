@@ -1,10 +1,11 @@
-package io.ridgeline.cli.load;
+package io.ridgeline.admin.input;
+
+import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ridgeline.admin.json.JsonText;
-import io.ridgeline.cli.command.Timestamps;
-import io.ridgeline.cli.command.Uuids;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Tag;
 import io.ridgeline.client.TransactionTag;
@@ -25,21 +26,46 @@ public final class EventParser extends JsonSource {
     private static final String FIELDS =
             "stream, type, data, contentType, id, metadata, tags, timestamp, schemaId, partitionKey";
 
-    private final Timestamps timestamps;
+    private final Function<String, Instant> timestamps;
     private final boolean nullIsEmpty;
-    private final EventIdGenerator ids = new EventIdGenerator();
+    private final Defaults defaults;
     // The fields of the current event. Alternatives such as data and dataBase64 share a name.
     private final Map<String, Object> fields = new TreeMap<>();
     private List<Tag> tags = List.of();
 
-    /// @param timestamps parses the times of events
-    public EventParser(InputStream in, Timestamps timestamps) throws IOException {
-        this(in, timestamps, false);
+    /// Supplies the fields that an event leaves out.
+    @FunctionalInterface
+    public interface Defaults {
+        /// {@return the stream; null if each event must name it}
+        default @Nullable String stream() { return null; }
+
+        /// {@return the partition key of a stream}
+        default String partitionKey(String stream) { return stream; }
+
+        /// {@return the id of the next event without one}
+        ///
+        /// @param event has a new, random id
+        UUID id(String partitionKey, String stream, EventData event, @Nullable Instant timestamp);
     }
 
-    private EventParser(InputStream in, Timestamps timestamps, boolean nullIsEmpty)
+    /// Creates a parser for a file. It derives missing ids from the content.
+    ///
+    /// @param timestamps parses the times of events
+    public EventParser(InputStream in, Timestamps timestamps) throws IOException {
+        this(in, InputLimits.FILE, timestamps::parse, new EventIdGenerator()::of, false);
+    }
+
+    /// Creates a parser for a request.
+    ///
+    /// @param timestamps parses the times of events, or throws [DateTimeException]
+    public EventParser(InputStream in, InputLimits limits, Function<String, Instant> timestamps, Defaults defaults) throws IOException {
+        this(in, limits, timestamps, defaults, false);
+    }
+
+    private EventParser(InputStream in, InputLimits limits, Function<String, Instant> timestamps, Defaults defaults, boolean nullIsEmpty)
             throws IOException {
-        super(in);
+        super(in, limits);
+        this.defaults = defaults;
         this.timestamps = timestamps;
         this.nullIsEmpty = nullIsEmpty;
     }
@@ -48,7 +74,7 @@ public final class EventParser extends JsonSource {
     /// or metadata}
     public static EventParser withNullAsEmpty(InputStream in, Timestamps timestamps)
             throws IOException {
-        return new EventParser(in, timestamps, true);
+        return new EventParser(in, InputLimits.FILE, timestamps::parse, new EventIdGenerator()::of, true);
     }
 
     @Override
@@ -114,7 +140,7 @@ public final class EventParser extends JsonSource {
 
     private Instant timestamp() throws IOException {
         try {
-            return timestamps.parse(
+            return timestamps.apply(
                     parser.currentToken().isNumeric() ? parser.getText() : string("timestamp"));
         } catch (DateTimeException e) {
             throw wrong("timestamp: " + e.getMessage());
@@ -147,9 +173,11 @@ public final class EventParser extends JsonSource {
             if (parser.nextToken() == JsonToken.START_ARRAY) {
                 while (parser.nextToken() != JsonToken.END_ARRAY) {
                     found.add(new Tag(key, string("a value of the tag '" + key + "'")));
+requireFew(found.size(), "tags");
                 }
             } else {
                 found.add(new Tag(key, string("tag '" + key + "'")));
+requireFew(found.size(), "tags");
             }
         }
         if (found.stream().distinct().count() < found.size()) {
@@ -188,7 +216,7 @@ public final class EventParser extends JsonSource {
 
     @Override
     InputEvent event() {
-        if (!(fields.get("stream") instanceof String stream)) {
+        if (!(fields.getOrDefault("stream", defaults.stream()) instanceof String stream)) {
             throw wrong("stream is missing");
         } else if (!(fields.get("type") instanceof String type)) {
             throw wrong("type is missing");
@@ -208,14 +236,14 @@ public final class EventParser extends JsonSource {
                 event = event.withCreated(timestamp);
             }
             String given = (String) fields.getOrDefault("partitionKey", "");
-            String key = given.isEmpty() ? stream : given;
+            String key = given.isEmpty() ? defaults.partitionKey(stream) : given;
             UUID id = (UUID) fields.get("id");
             try {
                 return new InputEvent(
                         line(),
                         key,
                         stream,
-                        event.withId(id == null ? ids.of(key, stream, event, timestamp) : id),
+                        event.withId(id == null ? defaults.id(key, stream, event, timestamp) : id),
                         // Only in an export is the meaning of a version known.
                         fields.containsKey("sequence")
                                 ? (long) fields.getOrDefault("version", -1L)

@@ -1,4 +1,4 @@
-package io.ridgeline.cli.load;
+package io.ridgeline.admin.input;
 
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Tag;
@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Hashes the content of events with SHA-256. Generated ids depend on the result, so it must never
 /// change.
-final class EventHasher {
+public final class EventHasher {
     private final MessageDigest digest = sha256();
 
-    static MessageDigest sha256() {
+    /// {@return a new digest}
+public static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -22,8 +23,16 @@ final class EventHasher {
         }
     }
 
-    /// @param scope tells equal events apart, such as their partition key
-    byte[] hash(String scope, String stream, EventData event, @Nullable Instant timestamp) {
+    /// {@return a UUID of version 8 (RFC 9562) from the first 16 bytes of a hash}
+public static UUID uuid(byte[] hash) {
+ByteBuffer bytes = ByteBuffer.wrap(hash);
+        long high = (bytes.getLong() & 0xFFFF_FFFF_FFFF_0FFFL) | 0x8000L;
+        long low = (bytes.getLong() >>> 2) | (1L << 63);
+        return new UUID(high, low);
+}
+
+/// @param scope tells equal events apart, such as their partition key
+    public byte[] hash(String scope, String stream, EventData event, @Nullable Instant timestamp) {
         add(scope);
         add(stream);
         add(event.type());

@@ -1,4 +1,4 @@
-package io.ridgeline.cli.load;
+package io.ridgeline.admin.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,9 +1,11 @@
-package io.ridgeline.cli.load;
+package io.ridgeline.admin.input;
+
+import java.time.Instant;
+import java.util.function.Function;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ridgeline.admin.json.JsonText;
-import io.ridgeline.cli.command.Timestamps;
 import io.ridgeline.client.EventData;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +43,7 @@ public final class CloudEventsSource extends JsonSource {
     private @Nullable String jsonData;
     private byte @Nullable [] binaryData;
 
-    private final Timestamps timestamps;
+    private final Function<String, Instant> timestamps;
     private final String streamName;
     private final RepeatedLineCounter seen = RepeatedLineCounter.withinHeap();
 
@@ -52,7 +54,14 @@ public final class CloudEventsSource extends JsonSource {
     /// @param streamName a template such as `{source}/{subject}`
     public CloudEventsSource(InputStream in, Timestamps timestamps, String streamName)
             throws IOException {
-        super(in);
+ this(in, InputLimits.FILE, timestamps::parse, streamName);
+}
+
+/// Creates a parser for a request.
+///
+/// @param timestamps parses the times of events, or throws [DateTimeException]
+public CloudEventsSource(InputStream in, InputLimits limits, Function<String, Instant> timestamps, String streamName) throws IOException {
+        super(in, limits);
         this.timestamps = timestamps;
         this.streamName = streamName;
     }
@@ -103,6 +112,7 @@ public final class CloudEventsSource extends JsonSource {
         } else if (attributes.put(unicode(name), raw()) != null) {
             throw wrong(name + " appears twice");
         }
+requireFew(attributes.size(), "attributes");
     }
 
     @Override
@@ -171,10 +181,7 @@ public final class CloudEventsSource extends JsonSource {
         if (jsonData == null) {
             return binaryData == null ? new byte[0] : binaryData;
         }
-        String mediaType = contentType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
-        boolean isJson =
-                mediaType.isEmpty() || mediaType.endsWith("/json") || mediaType.endsWith("+json");
-        return (isJson ? jsonData : strings.getOrDefault("data", jsonData))
+        return (JsonText.isJsonType(contentType) ? jsonData : strings.getOrDefault("data", jsonData))
                 .getBytes(StandardCharsets.UTF_8);
     }
 
@@ -183,7 +190,7 @@ public final class CloudEventsSource extends JsonSource {
         try {
             return json == null
                     ? event
-                    : event.withCreated(timestamps.parse(strings.getOrDefault("time", json)));
+                    : event.withCreated(timestamps.apply(strings.getOrDefault("time", json)));
         } catch (DateTimeException e) {
             throw wrong("time: " + e.getMessage());
         }

@@ -1,4 +1,4 @@
-package io.ridgeline.cli.load;
+package io.ridgeline.admin.input;
 
 import io.ridgeline.client.EventData;
 
@@ -17,7 +17,7 @@ public record InputEvent(
     }
 
     /// {@return a content type as the server stores it}
-    static String storedContentType(String given) {
+    public static String storedContentType(String given) {
         return given.equals("application/json") ? "" : given;
     }
 }

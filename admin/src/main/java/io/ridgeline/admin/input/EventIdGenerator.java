@@ -1,4 +1,4 @@
-package io.ridgeline.cli.load;
+package io.ridgeline.admin.input;
 
 import io.ridgeline.client.EventData;
 import java.nio.ByteBuffer;
@@ -26,9 +26,6 @@ final class EventIdGenerator {
             digest.update(ByteBuffer.allocate(Long.BYTES).putLong(before).flip());
             hash = digest.digest();
         }
-        ByteBuffer bytes = ByteBuffer.wrap(hash);
-        long high = (bytes.getLong() & 0xFFFF_FFFF_FFFF_0FFFL) | 0x8000L;
-        long low = (bytes.getLong() >>> 2) | (1L << 63);
-        return new UUID(high, low);
+        return EventHasher.uuid(hash);
     }
 }

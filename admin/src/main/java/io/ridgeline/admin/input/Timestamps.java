@@ -1,4 +1,4 @@
-package io.ridgeline.cli.command;
+package io.ridgeline.admin.input;
 
 import io.ridgeline.client.EventData;
 import java.math.BigDecimal;

@@ -1,4 +1,4 @@
-package io.ridgeline.cli.command;
+package io.ridgeline.admin.input;
 
 import java.util.HexFormat;
 import java.util.Optional;

@@ -1,6 +1,5 @@
-package io.ridgeline.cli.load;
+package io.ridgeline.admin.input;
 
-import io.ridgeline.cli.command.Encodings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -17,10 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Keeps the text since the last [#release], so that parts of it can be copied verbatim.
 final class TextReader extends Reader {
-    /// The longest event within the server's limits, with all characters escaped.
-    static final int KEPT_CHARS_MAX = 128 * 1024 * 1024;
-
-    private static final int BUFFER_BYTES = 64 * 1024;
+    
     private static final int GZIP_MAGIC = 0x1F8B;
 
     private static final String NUL =
@@ -28,21 +24,25 @@ final class TextReader extends Reader {
                     + " input again, or remove the NULs to import the rest";
 
     private final InputStream in;
-    private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
+    private final ByteBuffer bytes;
+private final int eventCharsMax;
     private final CharsetDecoder decoder;
     private final boolean isCompressed;
     private boolean ended;
-    private char[] kept = new char[BUFFER_BYTES];
+    private char[] kept;
     private int keptCount;
     private long keptOffset;
+private long releasedOffset;
     private long takenBytes;
     private long line = 1;
     private long column;
     private char previous;
     private @Nullable String fault;
 
-    TextReader(InputStream in) throws IOException {
-        this.in = in;
+    TextReader(InputStream in, InputLimits limits) throws IOException { this.in = in;
+bytes = ByteBuffer.allocate(limits.bufferBytes()).limit(0);
+kept = new char[limits.bufferBytes()];
+eventCharsMax = limits.eventCharsMax();
         while (bytes.remaining() < 4 && !ended) {
             fill();
         }
@@ -113,10 +113,10 @@ final class TextReader extends Reader {
         if (accepted < count) {
             fault = NUL;
         }
-        if (kept.length - keptCount < accepted) {
-            if (keptCount > KEPT_CHARS_MAX) {
-                throw InputException.fatal(line, "an event is longer than " + KEPT_CHARS_MAX);
-            }
+        if (keptOffset + keptCount - releasedOffset > eventCharsMax) {
+ throw InputException.tooLarge(line, "an event is longer than " + eventCharsMax + " characters");
+}
+if (kept.length - keptCount < accepted) {
             kept = Arrays.copyOf(kept, Math.max(2 * kept.length, keptCount + accepted));
         }
         System.arraycopy(from, offset, kept, keptCount, accepted);
@@ -134,7 +134,8 @@ final class TextReader extends Reader {
 
     /// Forgets the text before a character.
     void release(long before) {
-        int released = (int) (before - keptOffset);
+        releasedOffset = before;
+int released = (int) (before - keptOffset);
         // Copying after every event would move the same text repeatedly.
         if (released > kept.length / 2) {
             keptCount -= released;

@@ -1,4 +1,6 @@
-package io.ridgeline.client;
+package io.ridgeline.client.internal;
+
+import io.ridgeline.client.StreamPage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
