@@ -50,6 +50,7 @@
     <module>deployment</module>
     <module>console</module>
     <module>kurrentdb</module>
+    <module>http</module>
     <module>server</module>
     <module>benchmarks</module>
     <module>integration-tests</module>
@@ -323,6 +324,11 @@
       <dependency>
         <groupId>io.ridgeline</groupId>
         <artifactId>ridgeline-kurrentdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ridgeline</groupId>
+        <artifactId>ridgeline-http</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -24,7 +24,7 @@ import javax.security.auth.x500.X500Principal;
 /// Keeps a client for each login while it is in use, so that an unused console has neither threads
 /// nor connections. Thread-safe.
 @Singleton
-final class ClientPool {
+public final class ClientPool {
     private static final int CLIENTS_MAX = 16;
     private static final Duration IDLE_TIME = Duration.ofSeconds(30);
 
@@ -56,7 +56,7 @@ final class ClientPool {
     }
 
     /// Runs an action with a client that is logged in with verified credentials.
-    JsonFields use(Credentials credentials, Function<RidgelineClient, JsonFields> action) {
+    public JsonFields use(Credentials credentials, Function<RidgelineClient, JsonFields> action) {
         Key key = new Key(credentials, NodeCertificates.ownChain(tls));
         Pooled pooled = acquire(key);
         try {

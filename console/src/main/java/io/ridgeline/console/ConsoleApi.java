@@ -1,5 +1,7 @@
 package io.ridgeline.console;
 
+import io.ridgeline.runtime.access.RequestOrigin;
+
 import io.netty.util.NetUtil;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
@@ -102,50 +104,20 @@ final class ConsoleApi {
     }
 
     private void requireOwnPage(HttpServerRequest request) {
-        if (request.getHeader(CSRF_HEADER) == null || !isSameOrigin(request)) {
+        if (request.getHeader(CSRF_HEADER) == null || !RequestOrigin.isSameOrigin(request)) {
             throw new ConsoleError(
                     ErrorCode.PERMISSION_DENIED,
-                    "only the console's own page may send this request; programs use the gRPC API");
+                    "only the console's own page may send this request; programs use /v1, or the gRPC API");
         }
         // After DNS rebinding, a foreign page has the same origin, but it never has a login.
-        HostAndPort authority = request.authority();
-        if (!access.isEnabled() && (authority == null || !isOwnHost(authority.host()))) {
+        List<String> hosts = node.configuration().values().console().hosts().orElse(List.of());
+        if (!access.isEnabled() && !RequestOrigin.hasOwnHost(request, hosts, clients::advertisedAddress)) {
             throw new ConsoleError(
                     ErrorCode.PERMISSION_DENIED,
                     "this host name is not known; use the IP address, or add the name to ridgeline.console.hosts");
         }
     }
 
-    /// Quarkus grants every CORS preflight on the management port, so the browser stops nothing.
-    private static boolean isSameOrigin(HttpServerRequest request) {
-        // Browsers send this header only to secure addresses. It survives a proxy that changes the
-        // host.
-        String site = request.getHeader("Sec-Fetch-Site");
-        if (site != null) {
-            return site.equals("same-origin");
-        }
-        String origin = request.getHeader(HttpHeaders.ORIGIN);
-        if (origin == null) {
-            // Not a browser, which sends it with every POST.
-            return true;
-        }
-        HostAndPort own = request.authority();
-        return own != null
-                && origin.equalsIgnoreCase(
-                        request.scheme()
-                                + "://"
-                                + own.host()
-                                + (own.port() > 0 ? ":" + own.port() : ""));
-    }
-
-    private boolean isOwnHost(String host) {
-        return host.equalsIgnoreCase("localhost")
-                || NetUtil.isValidIpV4Address(host)
-                || NetUtil.isValidIpV6Address(host)
-                || node.configuration().values().console().hosts().orElse(List.of()).stream()
-                        .anyMatch(host::equalsIgnoreCase)
-                || clients.advertisedAddress().replaceFirst(":[0-9]+$", "").equalsIgnoreCase(host);
-    }
 
     private User authenticate(Credentials credentials, HttpServerRequest request) {
         return switch (access.authenticate(credentials)) {

@@ -70,7 +70,7 @@ public interface RidgelineConfig {
     @WithDefault("8080")
     int port();
 
-    /// The HTTP port for the console, health checks and metrics; 0 for any free port.
+    /// The HTTP port for the HTTP API, the console, health checks and metrics; 0 for any free port.
     @WithDefault("9000")
     int managementPort();
 
@@ -101,6 +101,9 @@ public interface RidgelineConfig {
 
     /// The gRPC protocol of KurrentDB on the client port.
     Kurrentdb kurrentdb();
+
+/// The HTTP API on the management port.
+Http http();
 
     /// Limits for requests and for what the node stores for clients.
     Limits limits();
@@ -236,7 +239,20 @@ public interface RidgelineConfig {
         boolean enabled();
     }
 
-    /// The web console.
+    /// The HTTP API.
+interface Http {
+/// Whether this node serves the HTTP API below `/v1`.
+@WithDefault("true")
+boolean enabled();
+
+/// Further host names at which the HTTP API answers while authentication is off, separated by commas. IP addresses, `localhost`, the advertised host and `ridgeline.console.hosts` always work.
+Optional<List<String>> hosts();
+
+/// The origins, such as `http://localhost:5173`, whose pages may read and subscribe without a token, separated by commas. They cannot write without one.
+Optional<List<String>> origins();
+}
+
+/// The web console.
     interface Console {
         /// Whether this node serves the console, and accepts certificate logins from the consoles
         /// of other nodes.

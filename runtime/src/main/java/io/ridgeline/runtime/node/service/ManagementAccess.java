@@ -29,7 +29,7 @@ final class ManagementAccess {
     }
 
     void protect(@Observes ManagementInterface management) {
-        // Only the console comes first: its login page is public, and it checks the rest itself.
+        // Only the console and the HTTP API come first. They check logins themselves.
         management.router().route().order(Integer.MIN_VALUE + 1).handler(this::check);
     }
 

@@ -1,0 +1,43 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.ridgeline</groupId>
+    <artifactId>ridgeline-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>ridgeline-http</artifactId>
+  <name>Ridgeline :: http</name>
+  <description>The HTTP API on the management port</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-admin</artifactId>
+    </dependency>
+    <!-- For its pool of clients, with which a node lists the streams of partitions that it lacks. -->
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-console</artifactId>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>io.smallrye</groupId>
+        <artifactId>jandex-maven-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
+</project>

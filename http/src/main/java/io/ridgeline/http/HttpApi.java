@@ -1,0 +1,153 @@
+package io.ridgeline.http;
+
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.http.append.AppendRoutes;
+import io.ridgeline.http.exchange.Exchange;
+import io.ridgeline.http.exchange.MediaTypes;
+import io.ridgeline.http.exchange.Problem;
+import io.ridgeline.http.exchange.Reply;
+import io.ridgeline.http.exchange.Route;
+import io.ridgeline.http.exchange.TransferLimiter;
+import io.ridgeline.http.group.GroupRoutes;
+import io.ridgeline.http.read.ListRoute;
+import io.ridgeline.http.read.ReadRoutes;
+import io.ridgeline.http.selection.Places;
+import io.ridgeline.runtime.access.AccessControl;
+import io.ridgeline.runtime.access.AccessRefusals;
+import io.ridgeline.runtime.access.Authentication;
+import io.ridgeline.runtime.access.Caller;
+import io.ridgeline.runtime.access.Credentials;
+import io.ridgeline.runtime.access.RequestOrigin;
+import io.ridgeline.runtime.access.User;
+import io.ridgeline.runtime.append.message.AppendLimits;
+import io.ridgeline.runtime.config.RidgelineConfig;
+import io.ridgeline.runtime.context.RunningNode;
+import io.ridgeline.runtime.local.LocalApi;
+import io.ridgeline.runtime.memory.MemoryUse;
+import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.inject.Singleton;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.ridgeline.console.ClientPool;
+
+/// Checks the origin and the login of each request, and hands it to its route. The calls that the route makes check the rights.
+@Singleton
+public final class HttpApi {
+    private static final String DOCUMENT = "openapi.yaml";
+    private static final long LIMITS_INTERVAL_MILLIS = 500;
+
+    private final AccessControl access;
+    private final LocalApi local;
+    private final BrowserPolicy browsers;
+    private final Exchange.Bodies bodies;
+    private final TransferLimiter responses;
+    private final List<Route> routes = new ArrayList<>();
+
+    HttpApi(Node node, AccessControl access, LocalApi local, ClientPool clients, Vertx vertx) {
+        this.access = access;
+        this.local = local;
+        RidgelineConfig config = node.configuration().values();
+        var memory = node.features().memory();
+        Duration timeout = config.timings().requestTimeout();
+        bodies = new Exchange.Bodies(new TransferLimiter(memory.share(MemoryUse.REQUESTS), timeout), vertx.createSharedWorkerExecutor("ridgeline-http-parser", 1));
+        responses = new TransferLimiter(memory.share(MemoryUse.RESPONSES), timeout);
+        vertx.setPeriodic(LIMITS_INTERVAL_MILLIS, _ -> {
+            bodies.limiter().enforce();
+            responses.enforce();
+        });
+        List<String> hosts = Stream.of(config.http().hosts(), config.console().hosts()).flatMap(Optional::stream).flatMap(List::stream).toList();
+        Supplier<Optional<RunningNode>> running = () -> Optional.ofNullable(node.running());
+        browsers = new BrowserPolicy(access, config.http().origins().orElse(List.of()),
+            request -> RequestOrigin.hasOwnHost(request, hosts, () -> running.get().map(each -> each.clientAddress(node.configuration().node())).orElse("")));
+        Places places = new Places(() -> running.get().map(RunningNode::clusterId).filter(id -> !id.isEmpty()).map(UUID::fromString));
+        routes.addAll(new AppendRoutes(AppendLimits.of(config), places).routes());
+        routes.addAll(new ReadRoutes(places).routes());
+        routes.add(new ListRoute(clients).route());
+        routes.addAll(new GroupRoutes(memory.share(MemoryUse.GROUPS)).routes());
+        routes.add(new Route(HttpMethod.GET, "/v1/" + DOCUMENT, List.of(), HttpApi::sendDocument));
+    }
+
+    /// {@return all operations of the API}
+    public List<Route> routes() {
+        return List.copyOf(routes);
+    }
+
+    void handle(RoutingContext routing) {
+        HttpServerRequest request = routing.request();
+        Context context = routing.vertx().getOrCreateContext();
+        Reply reply = new Reply(request, context, responses);
+        try {
+            Credentials credentials = Credentials.of(request.getHeader(HttpHeaders.AUTHORIZATION), request.sslSession());
+            if (browsers.admit(request, credentials, reply)) {
+                Exchange.Login login = logIn(request, credentials, reply);
+                Route.Match match = find(request, reply);
+                match.route().handler().apply(new Exchange(routing, context, reply, login, match, bodies)).onFailure(reply::fail);
+            }
+        } catch (RuntimeException e) {
+            reply.fail(e);
+        }
+    }
+
+    /// Precedes the calls, so that a stranger's body takes no memory.
+    private Exchange.Login logIn(HttpServerRequest request, Credentials credentials, Reply reply) {
+        String address = request.remoteAddress().hostAddress();
+        return switch (access.authenticate(credentials)) {
+            case Authentication.Accepted(User user) -> new Exchange.Login(user.name(), credentials, local.channel(new Caller(credentials, address)));
+            case Authentication.Unavailable(String reason) -> {
+                if (MediaTypes.EVENT_STREAM.equals(request.getHeader(HttpHeaders.ACCEPT))) {
+                    reply.type(MediaTypes.EVENT_STREAM);
+                }
+                throw new Problem(AccessRefusals.cannotCheck(reason));
+            }
+            case Authentication.Denied(String reason) -> {
+                Refusal refusal = AccessRefusals.unauthenticated(reason);
+                access.onDenied("address " + address, refusal.message());
+                throw new Problem(refusal);
+            }
+        };
+    }
+
+    private Route.Match find(HttpServerRequest request, Reply reply) {
+        String[] segments = request.path().split("/", -1);
+        List<String> allowed = new ArrayList<>();
+        for (Route route : routes) {
+            Optional<Route.Match> match = route.match(segments);
+            if (match.isPresent()) {
+                if (route.method().equals(request.method())) {
+                    return match.get();
+                }
+                allowed.add(route.method().name());
+            }
+        }
+        if (allowed.isEmpty()) {
+            throw new Problem(Refusal.of(ErrorCode.UNKNOWN_METHOD, "there is no such path; write a slash in a name as %2F, and see /v1/" + DOCUMENT));
+        }
+        String methods = String.join(", ", allowed);
+        reply.header(HttpHeaders.ALLOW, methods);
+        throw new Problem(405, Refusal.of(ErrorCode.UNKNOWN_METHOD, "this path has the methods " + methods));
+    }
+
+    private static Future<?> sendDocument(Exchange exchange) {
+        return exchange.context().executeBlocking(() -> {
+            try (InputStream in = HttpApi.class.getResourceAsStream(DOCUMENT)) {
+                return Objects.requireNonNull(in, DOCUMENT).readAllBytes();
+            }
+        }, false).onSuccess(document -> exchange.reply().type("application/yaml").send(200, document));
+    }
+}

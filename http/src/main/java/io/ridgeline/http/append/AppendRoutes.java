@@ -1,0 +1,104 @@
+package io.ridgeline.http.append;
+
+import io.netty.buffer.ByteBuf;
+import io.ridgeline.api.v1.Trim;
+import io.ridgeline.client.EventData;
+import io.ridgeline.client.internal.PositionCodec;
+import io.ridgeline.http.exchange.Exchange;
+import io.ridgeline.http.exchange.JsonValue;
+import io.ridgeline.http.exchange.MediaTypes;
+import io.ridgeline.http.exchange.Parameters;
+import io.ridgeline.http.exchange.Problem;
+import io.ridgeline.http.exchange.Reply;
+import io.ridgeline.http.exchange.RequestBody;
+import io.ridgeline.http.exchange.Route;
+import io.ridgeline.http.selection.Places;
+import io.ridgeline.http.selection.StreamAddress;
+import io.ridgeline.runtime.append.message.AppendLimits;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import java.util.List;
+
+/// The requests that write.
+public final class AppendRoutes {
+    private final EventBodies bodies;
+    private final Places places;
+
+    /// @param limits those of the store, from which the limits of bodies follow
+    public AppendRoutes(AppendLimits limits, Places places) {
+        this.bodies = new EventBodies(limits);
+        this.places = places;
+    }
+
+    /// {@return the routes}
+    public List<Route> routes() {
+        return List.of(
+            new Route(HttpMethod.POST, "/v1/streams/{stream}", List.of("expect", "partitionKey"), this::appendToStream),
+            new Route(HttpMethod.DELETE, "/v1/streams/{stream}", List.of("expect", "partitionKey", "upToVersion", "keepLast", "tombstone"), AppendRoutes::delete),
+            new Route(HttpMethod.PUT, "/v1/streams/{stream}/metadata", List.of("expect", "partitionKey"), this::putMetadata),
+            new Route(HttpMethod.POST, "/v1/events", List.of(), exchange -> commit(exchange, bodies.events(exchange, null, withoutStream(exchange)))),
+            new Route(HttpMethod.POST, "/v1/transactions", List.of(), exchange -> commit(exchange, bodies.transaction(exchange, withoutStream(exchange)))));
+    }
+
+    private Future<?> appendToStream(Exchange exchange) {
+        StreamAddress target = StreamAddress.of(exchange);
+        return bodies.events(exchange, target, onStream(exchange, target)).compose(Transaction::commit)
+            .onSuccess(result -> tagged(exchange, result).send(201, result.json(places)));
+    }
+
+    private Future<?> commit(Exchange exchange, Future<Transaction> received) {
+        return received.compose(Transaction::commit).onSuccess(result -> exchange.reply().send(201, result.json(places)));
+    }
+
+    private Future<?> putMetadata(Exchange exchange) {
+        StreamAddress target = StreamAddress.of(exchange).metadata();
+        Transaction transaction = onStream(exchange, target);
+        MediaTypes.require(exchange.request(), List.of(MediaTypes.JSON));
+        return exchange.body(bodies.dataLimit(), body -> JsonValue.parse("body", body.nioBuffer()))
+            .compose(value -> {
+                if (!value.json().startsWith("{")) {
+                    throw value.invalid("is not an object");
+                }
+                transaction.add(target, EventData.json("$metadata", value.json()).withId(transaction.nextId(target.partitionKey())));
+                return transaction.commit();
+            })
+            .onSuccess(result -> tagged(exchange, result).send(204));
+    }
+
+    private static Future<?> delete(Exchange exchange) {
+        StreamAddress target = StreamAddress.of(exchange);
+        Transaction transaction = onStream(exchange, target);
+        Parameters parameters = exchange.parameters();
+        parameters.requireAtMostOne("upToVersion", "keepLast", "tombstone");
+        Trim.Builder trim = Trim.newBuilder().setId(PositionCodec.encode(transaction.nextId(target.partitionKey())))
+            .setStream(target.stream()).setKeepLast(parameters.number("keepLast").orElse(0L));
+        parameters.number("upToVersion").ifPresent(trim::setUpToVersion);
+        if (parameters.isChosen("tombstone", "false", "true")) {
+            trim.setTombstone(Trim.Tombstone.getDefaultInstance());
+        }
+        transaction.part(target.partitionKey()).setTrim(trim);
+        // An option that was put into the body by mistake must not turn into the deletion of everything.
+        return exchange.body(RequestBody.Limit.SMALL, ByteBuf::isReadable)
+            .compose(hasBody -> hasBody ? Future.failedFuture(Problem.invalid("body", "this request has none; give its options in the URL")) : transaction.commit())
+            .onSuccess(_ -> exchange.reply().send(204));
+    }
+
+    private static Transaction onStream(Exchange exchange, StreamAddress target) {
+        Transaction transaction = new Transaction(exchange);
+        Conditions.addOfStream(exchange, target, transaction);
+        return transaction;
+    }
+
+    private static Transaction withoutStream(Exchange exchange) {
+        if (Conditions.areInHeaders(exchange)) {
+            throw Problem.invalid("If-Match", "only a URL with a stream has a version; use the conditions of /v1/transactions");
+        }
+        return new Transaction(exchange);
+    }
+
+    private static Reply tagged(Exchange exchange, Transaction.Result result) {
+        long version = result.parts().values().iterator().next().getStreams(0).getLastVersion();
+        return exchange.reply().header(HttpHeaders.ETAG, StreamAddress.entityTag(version));
+    }
+}

@@ -1,0 +1,166 @@
+package io.ridgeline.http.append;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufInputStream;
+import io.ridgeline.admin.input.CloudEventsSource;
+import io.ridgeline.admin.input.EventParser;
+import io.ridgeline.admin.input.InputEvent;
+import io.ridgeline.admin.input.InputException;
+import io.ridgeline.admin.input.InputLimits;
+import io.ridgeline.admin.input.JsonSource;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.client.EventData;
+import io.ridgeline.http.exchange.Exchange;
+import io.ridgeline.http.exchange.JsonValue;
+import io.ridgeline.http.exchange.MediaTypes;
+import io.ridgeline.http.exchange.Problem;
+import io.ridgeline.http.exchange.RequestBody;
+import io.ridgeline.http.selection.StreamAddress;
+import io.ridgeline.http.selection.Times;
+import io.ridgeline.runtime.append.message.AppendLimits;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Receives the bodies with events, and adds their content to a [Transaction].
+final class EventBodies {
+    private static final List<String> TYPES = List.of(MediaTypes.JSON, MediaTypes.LINES, MediaTypes.JSONL, MediaTypes.CLOUD_EVENT, MediaTypes.CLOUD_EVENTS);
+
+    /// Allows for the names of fields, and for tags.
+    private static final int OVERHEAD_BYTES = 256 << 10;
+
+    private static final int BUFFER_BYTES_MAX = 8 << 10;
+    private static final int CONDITIONS_CHARS_MAX = 256 << 10;
+    private static final int ATTRIBUTES_MAX = 256;
+
+    private final AppendLimits limits;
+    private final RequestBody.Limit bodyLimit;
+    private final RequestBody.Limit dataLimit;
+
+    EventBodies(AppendLimits limits) {
+        this.limits = limits;
+        bodyLimit = new RequestBody.Limit(asJson(limits.transactionBytesMax()), "that follows from ridgeline.limits.transaction-bytes");
+        dataLimit = new RequestBody.Limit((int) Math.min(limits.eventBytesMax(), Integer.MAX_VALUE), "ridgeline.limits.event-bytes");
+    }
+
+    /// Base64 and escapes make data longer, and an export can have it in two forms.
+    private static int asJson(long bytes) {
+        return (int) Math.min(2 * bytes + OVERHEAD_BYTES, Integer.MAX_VALUE);
+    }
+
+    /// {@return the limit for a body that is the data of one event}
+    RequestBody.Limit dataLimit() {
+        return dataLimit;
+    }
+
+    /// Receives events in any of their forms.
+    ///
+    /// @param target the stream in the URL; null if the events name theirs
+    Future<Transaction> events(Exchange exchange, @Nullable StreamAddress target, Transaction transaction) {
+        HttpServerRequest request = exchange.request();
+        boolean isStructured = MediaTypes.withoutParameters(request.getHeader(HttpHeaders.CONTENT_TYPE)).startsWith("application/cloudevents");
+        boolean isBinary = !isStructured && BinaryCloudEvent.isIn(request);
+        if (!isBinary) {
+            MediaTypes.require(request, TYPES);
+        }
+        return exchange.body(isBinary ? dataLimit : bodyLimit, body -> parse(transaction, () -> {
+            InputLimits input = inputLimits(body);
+            InputStream in = isBinary ? new ByteArrayInputStream(BinaryCloudEvent.toStructured(request, body)) : new ByteBufInputStream(body);
+            boolean isCloudEvent = isBinary || isStructured;
+            try (JsonSource source = isCloudEvent
+                    ? new CloudEventsSource(in, input, Times::parse, CloudEventsSource.SUBJECT)
+                    : new EventParser(in, input, Times::parse, new Defaults(target, transaction))) {
+                for (InputEvent event = source.next(); event != null; event = source.next()) {
+                    StreamAddress named = new StreamAddress(event.stream(), event.partitionKey());
+                    if (target != null && !isCloudEvent && !named.equals(target)) {
+                        throw Problem.invalid("body", "line %d: the event has the stream '%s' and the partition key '%s', which differ from those in the URL; post it to /v1/events"
+                            .formatted(event.number(), event.stream(), event.partitionKey()));
+                    }
+                    add(transaction, target == null ? named : target, event.event());
+                }
+            }
+        }));
+    }
+
+    /// Receives an object with events and conditions.
+    Future<Transaction> transaction(Exchange exchange, Transaction transaction) {
+        MediaTypes.require(exchange.request(), List.of(MediaTypes.JSON));
+        return exchange.body(bodyLimit, body -> parse(transaction, () -> {
+            List<JsonValue> conditions = new ArrayList<>();
+            try (JsonSource source = new EventParser(new ByteBufInputStream(body), inputLimits(body), Times::parse, new Defaults(null, transaction))) {
+                source.readObject("events",
+                    event -> add(transaction, new StreamAddress(event.stream(), event.partitionKey()), event.event()),
+                    (name, json) -> {
+                        if (!name.equals("conditions")) {
+                            throw Problem.invalid(name, "is not a known field; there are events, conditions");
+                        } else if (!conditions.isEmpty()) {
+                            throw Problem.invalid(name, "appears twice");
+                        } else if (json.length() > CONDITIONS_CHARS_MAX) {
+                            throw tooLarge(name, "more than " + CONDITIONS_CHARS_MAX + " characters");
+                        }
+                        conditions.add(JsonValue.parse(name, json.equals("null") ? "[]" : json));
+                    });
+            }
+            conditions.forEach(array -> array.elements().forEach(condition -> Conditions.add(condition, transaction)));
+        }));
+    }
+
+    private InputLimits inputLimits(ByteBuf body) {
+        return new InputLimits(Math.clamp(body.readableBytes(), Long.SIZE, BUFFER_BYTES_MAX), asJson(limits.eventBytesMax()), Math.max(ATTRIBUTES_MAX, limits.eventTagsMax() + 1));
+    }
+
+    private void add(Transaction transaction, StreamAddress target, EventData event) {
+        if (transaction.eventCount() == limits.transactionEventsMax()) {
+            throw tooLarge("body", "more than " + limits.transactionEventsMax() + " events, the limit ridgeline.limits.transaction-events");
+        }
+        transaction.add(target, event);
+    }
+
+    private interface Parsing {
+        void run() throws IOException;
+    }
+
+    private static Transaction parse(Transaction transaction, Parsing parsing) throws IOException {
+        try {
+            parsing.run();
+        } catch (InputException e) {
+            String cause = "line " + e.line() + ": " + e.getMessage();
+            throw e.isTooLarge() ? tooLarge("body", cause) : Problem.invalid("body", cause);
+        }
+        if (transaction.eventCount() == 0) {
+            throw Problem.invalid("body", "has no events; send at least one, such as {\"type\": \"Placed\", \"data\": {}}");
+        }
+        return transaction;
+    }
+
+    private static Problem tooLarge(String field, String cause) {
+        return new Problem(Refusal.of(ErrorCode.TOO_LARGE, field + ": " + cause, Map.of("field", field)));
+    }
+
+    private record Defaults(@Nullable StreamAddress target, Transaction transaction) implements EventParser.Defaults {
+        @Override
+        public @Nullable String stream() {
+            return target == null ? null : target.stream();
+        }
+
+        @Override
+        public String partitionKey(String stream) {
+            return target == null ? StreamAddress.defaultKey(stream) : target.partitionKey();
+        }
+
+        @Override
+        public UUID id(String partitionKey, String stream, EventData event, @Nullable Instant timestamp) {
+            return transaction.nextId(partitionKey);
+        }
+    }
+}

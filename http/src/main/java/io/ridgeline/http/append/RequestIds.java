@@ -1,0 +1,59 @@
+package io.ridgeline.http.append;
+
+import io.ridgeline.admin.input.EventHasher;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.client.EventIds;
+import io.ridgeline.http.exchange.Exchange;
+import io.ridgeline.http.exchange.Problem;
+import io.ridgeline.runtime.refusal.Refusal;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Generates the missing ids of one request. With an `Idempotency-Key`, each is a hash of that key, the user, the partition key and a counter, so the store recognises a repeat at any node and at any time. These ids must never change.
+final class RequestIds {
+    private static final String HEADER = "Idempotency-Key";
+    private static final int KEY_CHARS_MAX = 255;
+
+    private final String user;
+    private final @Nullable String key;
+    private final Map<String, Integer> counts = new HashMap<>();
+
+    RequestIds(Exchange exchange) {
+        user = exchange.login().user();
+        key = exchange.header(HEADER).map(RequestIds::unquote).orElse(null);
+    }
+
+    /// The draft of the IETF has the key in quotes, and most APIs do not.
+    private static String unquote(String value) {
+        String key = value.length() > 1 && value.startsWith("\"") && value.endsWith("\"") ? value.substring(1, value.length() - 1) : value;
+        if (key.isEmpty() || key.length() > KEY_CHARS_MAX) {
+            throw Problem.invalid(HEADER, "has %d characters; expected 1 to %d, such as a UUID".formatted(key.length(), KEY_CHARS_MAX));
+        }
+        return key;
+    }
+
+    /// {@return whether ids under a partition key were derived from an `Idempotency-Key`}
+    boolean hasDerived(String partitionKey) {
+        return counts.containsKey(partitionKey);
+    }
+
+    /// {@return the next id under a partition key}
+    UUID next(String partitionKey) {
+        if (key == null) {
+            return EventIds.next();
+        }
+        int index = counts.merge(partitionKey, 1, Integer::sum) - 1;
+        // None of the parts before the last can contain a line break.
+        String name = String.join("\n", HEADER, key, Integer.toString(index), user, partitionKey);
+        return EventHasher.uuid(EventHasher.sha256().digest(name.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /// {@return the error for a key that an earlier request has used}
+    static Problem reused() {
+        return new Problem(422, Refusal.of(ErrorCode.EVENT_ID_CONFLICT,
+            "an earlier request with other content has used this Idempotency-Key, or one of the ids; nothing was written: use a new key for a new request", Map.of("field", HEADER)));
+    }
+}

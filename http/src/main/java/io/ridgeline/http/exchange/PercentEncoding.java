@@ -1,0 +1,41 @@
+package io.ridgeline.http.exchange;
+
+import io.ridgeline.admin.json.JsonText;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+
+/// Converts UTF-8 from and to the percent-encoding of RFC 3986.
+public final class PercentEncoding {
+    private PercentEncoding() {}
+
+    /// {@return the decoded text} Never replaces a malformed part, since the result could be the name of another stream.
+    ///
+    /// @param raw a part of a URL or a header, with one character for each byte
+    /// @param field its name, for errors
+    public static String decode(String raw, String field) {
+        ByteBuffer bytes = ByteBuffer.allocate(raw.length());
+        int at = 0;
+        while (at < raw.length()) {
+            char next = raw.charAt(at++);
+            if (next != '%') {
+                bytes.put((byte) next);
+            } else if (at + 2 <= raw.length() && HexFormat.isHexDigit(raw.charAt(at)) && HexFormat.isHexDigit(raw.charAt(at + 1))) {
+                bytes.put((byte) HexFormat.fromHexDigits(raw, at, at + 2));
+                at += 2;
+            } else {
+                throw Problem.invalid(field, "a percent sign must be written as %25");
+            }
+        }
+        String text = JsonText.utf8(bytes.flip());
+        if (text == null) {
+            throw Problem.invalid(field, "is not UTF-8; write ä as %C3%A4, for example");
+        }
+        return text;
+    }
+
+    /// {@return a text as one segment of a path}
+    public static String encode(String text) {
+        return java.net.URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+}

@@ -1,0 +1,156 @@
+package io.ridgeline.http.exchange;
+
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.v1.ErrorCode;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+import java.nio.charset.StandardCharsets;
+
+import io.vertx.core.net.impl.ConnectionBase;
+
+/// Sends the response to one request. Confined to the event loop of that request.
+public final class Reply {
+    /// Tells an `EventSource` to reconnect after a second.
+    public static final String RECONNECT = "retry: 1000\n\n";
+
+    /// The time for which a client may go on sending a body that was refused. Closing at once could destroy the response before the client has read it.
+    private static final long LINGER_MILLIS = 2_000;
+
+    private final HttpServerRequest request;
+    private final HttpServerResponse response;
+    private final Context context;
+    private final TransferLimiter limiter;
+    private boolean isEventStream;
+    private boolean isOver;
+
+    /// @param limiter limits the bytes that the client has not taken yet
+    public Reply(HttpServerRequest request, Context context, TransferLimiter limiter) {
+        this.request = request;
+        this.response = request.response();
+        this.context = context;
+        this.limiter = limiter;
+    }
+
+    /// Sets a header. Its value must not be a user's text.
+    public Reply header(CharSequence name, String value) {
+        response.putHeader(name, value);
+        return this;
+    }
+
+    /// Sets the media type of the body.
+    public Reply type(String mediaType) {
+        isEventStream = mediaType.equals(MediaTypes.EVENT_STREAM);
+        // Keeps nginx from holding events back.
+        return (isEventStream ? header("X-Accel-Buffering", "no") : this).header(HttpHeaders.CONTENT_TYPE, mediaType);
+    }
+
+    /// Sends a whole response with an object.
+    public void send(int status, JsonFields json) {
+        type(MediaTypes.JSON).send(status, utf8(json + "\n"));
+    }
+
+    /// Sends a whole response without a body.
+    public void send(int status) {
+        send(status, new byte[0]);
+    }
+
+    /// Sends a whole response.
+    public void send(int status, byte[] body) {
+        if (isOpen()) {
+            response.setStatusCode(status);
+            end(body);
+        }
+    }
+
+    /// Sends a part of the body.
+    ///
+    /// @return completes when the socket has taken it
+    Future<Void> write(byte[] part) {
+        if (!isOpen()) {
+            return Future.failedFuture("the response is over");
+        } else if (!response.headWritten()) {
+            response.setChunked(true);
+        }
+        return limit(part, response.write(Buffer.buffer(part)));
+    }
+
+    /// Sends the last part of the body.
+    void end(byte[] part) {
+        if (!isOpen()) {
+            return;
+        }
+        isOver = true;
+        if (!response.headWritten() && hasUnreadBody()) {
+            if (request.version() != HttpVersion.HTTP_2) {
+                header(HttpHeaders.CONNECTION, "close");
+            }
+            context.owner().setTimer(LINGER_MILLIS, _ -> {
+                if (!request.isEnded()) {
+                    abort();
+                }
+            });
+        }
+        request.resume();
+        limit(part, response.end(Buffer.buffer(part)));
+    }
+
+    private boolean hasUnreadBody() {
+        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+        return !request.isEnded() && (length == null ? request.headers().contains(HttpHeaders.TRANSFER_ENCODING) : !length.equals("0"));
+    }
+
+    /// Sends an error. If the body has begun, the error follows it, and the response is then broken off, so that no client takes it for complete.
+    public void fail(Throwable failure) {
+        Problem problem = Problem.of(failure);
+        if (!isOpen()) {
+            return;
+        }
+        // An EventSource gives up for good after any status but 200.
+        if (response.headWritten() || (isEventStream && problem.isTemporary())) {
+            String json = problem.json();
+            write(utf8(isEventStream ? RECONNECT + "event: problem\ndata: " + json + "\n\n" : json + "\n")).onComplete(_ -> abort());
+            isOver = true;
+            return;
+        }
+        response.headers().remove(HttpHeaders.ETAG);
+        if (problem.isTemporary()) {
+            header(HttpHeaders.RETRY_AFTER, Long.toString(problem.retryAfterSeconds()));
+        } else if (problem.refusal().code() == ErrorCode.UNAUTHENTICATED) {
+            header("WWW-Authenticate", "Bearer");
+        }
+        type("application/problem+json").send(problem.status(), utf8(problem.json() + "\n"));
+    }
+
+    /// Breaks the response off, and drops the bytes that the client has not taken.
+    void abort() {
+        isOver = true;
+        if (request.version() == HttpVersion.HTTP_2 && !response.ended() && !response.writeQueueFull()) {
+            response.reset(io.netty.handler.codec.http2.Http2Error.INTERNAL_ERROR.code());
+        } else {
+            // Vert.x would first wait for the client to take everything.
+            var _ = ((ConnectionBase) request.connection()).channelHandlerContext().close();
+        }
+    }
+
+    private boolean isOpen() {
+        return !isOver && !response.closed();
+    }
+
+    private Future<Void> limit(byte[] part, Future<Void> written) {
+        if (!written.isComplete()) {
+            TransferLimiter.Transfer transfer = limiter.begin(_ -> context.runOnContext(_ -> abort()));
+            transfer.add(part.length);
+            written.onComplete(_ -> transfer.release());
+        }
+        return written;
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,44 @@
+package io.ridgeline.http.exchange;
+
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpMethod;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// An operation of the API. The OpenAPI document has the same ones.
+///
+/// @param path the path, with variables in braces
+/// @param parameters the names of its query parameters
+/// @param handler sends the response, or else fails or throws
+public record Route(HttpMethod method, String path, List<String> parameters, Function<Exchange, Future<?>> handler) {
+    /// A route with the decoded variables of a path.
+    public record Match(Route route, Map<String, String> variables) {}
+
+    /// {@return the match if a path is that of this route, whatever the method}
+    ///
+    /// @param segments the parts of the path between its slashes, as they were sent
+    public Optional<Match> match(String[] segments) {
+        String[] own = path.split("/", -1);
+        if (own.length != segments.length) {
+            return Optional.empty();
+        }
+        for (int i = 0; i < own.length; i++) {
+            if (own[i].startsWith("{") ? segments[i].isEmpty() : !own[i].equals(segments[i])) {
+                return Optional.empty();
+            }
+        }
+        Map<String, String> variables = new HashMap<>();
+        for (int i = 0; i < own.length; i++) {
+            if (own[i].startsWith("{")) {
+                String name = own[i].substring(1, own[i].length() - 1);
+                String value = PercentEncoding.decode(segments[i], name);
+                // Clients remove the segments . and .. from a URL, even if they are encoded.
+                variables.put(name, value.equals("$.") || value.equals("$..") ? value.substring(1) : value);
+            }
+        }
+        return Optional.of(new Match(this, variables));
+    }
+}

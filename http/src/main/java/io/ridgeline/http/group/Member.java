@@ -1,0 +1,194 @@
+package io.ridgeline.http.group;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.api.v1.ConsumeResponse;
+import io.ridgeline.api.v1.ConsumerGroupsGrpc;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.http.exchange.Exchange;
+import io.ridgeline.http.exchange.Problem;
+import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// A member of a group, on behalf of an HTTP client: it keeps a `Consume` call alive between requests. Confined to the event loop on which it has joined.
+final class Member extends ClientCall.Listener<ConsumeResponse> {
+    private static final long HEARTBEAT_MILLIS = 1_000;
+
+    private final String group;
+    private final String user;
+    private final Context context;
+    private final ClientCall<ConsumeRequest, ConsumeResponse> call;
+    private final MemoryShare memory;
+    private final long timeoutNanos;
+    private final Promise<Void> joined = Promise.promise();
+    private final Promise<Void> ended = Promise.promise();
+    private long heardAtNanos = System.nanoTime();
+    private long heartbeatTimer;
+    private boolean isLeaving;
+
+    /// A batch that the client has not fetched yet.
+    private ConsumeResponse.@Nullable Batch ready;
+
+    /// The batch that the client has fetched, and not acknowledged.
+    private @Nullable Fetched fetched;
+
+    private long lastAcknowledged = -1;
+    private @Nullable Promise<Optional<ConsumeResponse.Batch>> waiting;
+
+    private record Fetched(long id, long generation, int events) {}
+
+    /// @param memory counts a batch until it is fetched
+    /// @param timeout the time without a request after which the member leaves
+    Member(Exchange exchange, String group, MemoryShare memory, Duration timeout) {
+        this.group = group;
+        this.memory = memory;
+        user = exchange.login().user();
+        context = exchange.context();
+        timeoutNanos = timeout.toNanos();
+        call = exchange.login().api().newCall(ConsumerGroupsGrpc.getConsumeMethod(), CallOptions.DEFAULT.withExecutor(task -> context.runOnContext(_ -> task.run())));
+    }
+
+    /// Any thread may ask.
+    boolean belongsTo(String otherGroup, String otherUser) {
+        return group.equals(otherGroup) && user.equals(otherUser);
+    }
+
+    Context context() {
+        return context;
+    }
+
+    Future<Void> ended() {
+        return ended.future();
+    }
+
+    Future<Void> join(ConsumeRequest.Join.Builder join) {
+        call.start(this, new Metadata());
+        call.request(1);
+        call.sendMessage(ConsumeRequest.newBuilder().setJoin(join.setGroup(group)).build());
+        heartbeatTimer = context.owner().setPeriodic(HEARTBEAT_MILLIS, _ -> beat());
+        return joined.future();
+    }
+
+    private void beat() {
+        if (waiting == null && joined.future().isComplete() && System.nanoTime() - heardAtNanos > timeoutNanos) {
+            var _ = leave();
+        } else if (!isLeaving) {
+            call.sendMessage(ConsumeRequest.getDefaultInstance());
+        }
+    }
+
+    /// Completes a promise with the next batch. The caller may complete it earlier, to stop waiting.
+    void fetch(Promise<Optional<ConsumeResponse.Batch>> result) {
+        onRequest();
+        if (fetched != null) {
+            // The response with that batch may have been lost, so the group must send it again.
+            answer(fetched, ConsumeRequest.Ack.newBuilder());
+        }
+        if (waiting != null) {
+            waiting.tryComplete(Optional.empty());
+        }
+        waiting = result;
+        result.future().onComplete(_ -> {
+            waiting = null;
+            heardAtNanos = System.nanoTime();
+        });
+        deliver();
+    }
+
+    private void deliver() {
+        ConsumeResponse.Batch batch = ready;
+        if (batch != null && waiting != null) {
+            dropReady();
+            fetched = new Fetched(batch.getId(), batch.getGeneration(), batch.getEventsCount());
+            waiting.complete(Optional.of(batch));
+        }
+    }
+
+    private void dropReady() {
+        if (ready != null) {
+            memory.release(ready.getSerializedSize());
+            ready = null;
+        }
+    }
+
+    /// Ends a batch. A repeat has no effect.
+    ///
+    /// @param handled the number of events that were handled; empty for all
+    /// @param error the reason why the next event has failed
+    void acknowledge(long id, Optional<Integer> handled, Optional<String> error) {
+        onRequest();
+        Fetched batch = fetched;
+        if (batch == null || batch.id() != id) {
+            if (id == lastAcknowledged) {
+                return;
+            }
+            throw new Problem(Refusal.of(ErrorCode.COMMAND_REFUSED, "batch " + id + " is not the one that was fetched last; fetch again, and handle the events of that batch", Map.of("group", group)));
+        }
+        int count = handled.orElse(batch.events());
+        if (count + (error.isPresent() ? 1 : 0) > batch.events()) {
+            throw Problem.invalid("handled", "the batch has %d events; give the number of those that were handled%s".formatted(batch.events(), error.isPresent() ? " before the one that has failed" : ""));
+        }
+        ConsumeRequest.Ack.Builder ack = ConsumeRequest.Ack.newBuilder().setHandled(count);
+        error.ifPresent(ack::setError);
+        lastAcknowledged = id;
+        answer(batch, ack);
+    }
+
+    private void answer(Fetched batch, ConsumeRequest.Ack.Builder ack) {
+        fetched = null;
+        call.sendMessage(ConsumeRequest.newBuilder().setAck(ack.setBatch(batch.id()).setGeneration(batch.generation())).build());
+    }
+
+    private void onRequest() {
+        if (isLeaving) {
+            throw Members.lost(group);
+        }
+        heardAtNanos = System.nanoTime();
+    }
+
+    /// Gives the member's streams and unacknowledged events to the others.
+    Future<Void> leave() {
+        if (!isLeaving) {
+            isLeaving = true;
+            call.halfClose();
+        }
+        return ended();
+    }
+
+    @Override
+    public void onMessage(ConsumeResponse message) {
+        call.request(1);
+        if (message.hasJoined()) {
+            heardAtNanos = System.nanoTime();
+            joined.tryComplete();
+        } else if (message.hasBatch()) {
+            // The group sends one batch at a time.
+            ready = message.getBatch();
+            memory.take(ready.getSerializedSize());
+            deliver();
+        }
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        isLeaving = true;
+        context.owner().cancelTimer(heartbeatTimer);
+        dropReady();
+        ended.complete();
+        // A failed join says why. Later, the cure is always to join again, which then says why if it fails.
+        joined.tryFail(status.isOk() ? Members.lost(group) : Problem.of(status.asRuntimeException(trailers)));
+        if (waiting != null) {
+            waiting.tryFail(Members.lost(group));
+        }
+    }
+}

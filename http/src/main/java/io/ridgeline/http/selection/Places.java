@@ -1,0 +1,85 @@
+package io.ridgeline.http.selection;
+
+import io.ridgeline.api.v1.OrderStart;
+import io.ridgeline.api.v1.PartitionPosition;
+import io.ridgeline.api.v1.Position;
+import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.client.internal.Micros;
+import io.ridgeline.client.internal.PositionCodec;
+import io.ridgeline.client.internal.QueriedPlaces;
+import io.ridgeline.http.exchange.Parameters;
+import io.ridgeline.http.exchange.Problem;
+import java.time.DateTimeException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/// Converts positions and checkpoints from and to text.
+public final class Places {
+    /// A call has a checkpoint only after each batch. The place of an event within a batch is the checkpoint before the batch, this separator, and the event's ordinal.
+    private static final String ORDINAL_SEPARATOR = "~";
+
+    private final Supplier<Optional<UUID>> cluster;
+
+    /// @param cluster returns the id of the cluster, once it is known
+    public Places(Supplier<Optional<UUID>> cluster) {
+        this.cluster = cluster;
+    }
+
+    /// {@return the text of a position, as the Java client and the commands write it}
+    public String text(List<PartitionPosition> partitions) {
+        var places = PositionCodec.decode(Position.newBuilder().addAllPartitions(partitions).build()).partitions();
+        boolean isOfQuery = partitions.size() == 1 && partitions.getFirst().hasKeyHash();
+        return new io.ridgeline.client.Position(cluster.get().orElse(null), isOfQuery ? new QueriedPlaces(places, partitions.getFirst().getKeyHash()) : places).toString();
+    }
+
+    /// {@return the position in a text}
+    ///
+    /// @param field its name, for errors
+    public static Position position(String field, String text) {
+        try {
+            var parsed = io.ridgeline.client.Position.parse(text);
+            Position.Builder position = PositionCodec.encode(parsed).toBuilder();
+            if (parsed.partitions() instanceof QueriedPlaces queried) {
+                position.getPartitionsBuilderList().forEach(place -> place.setKeyHash(queried.keyHash()));
+            }
+            return position.build();
+        } catch (IllegalArgumentException _) {
+            throw Problem.invalid(field, "is not a position; use one that a request for this stream or key has returned");
+        }
+    }
+
+    /// {@return the checkpoint after an event}
+    ///
+    /// @param before an earlier checkpoint of the same call
+    public static String checkpoint(String before, RecordedEvent event) {
+        return before + ORDINAL_SEPARATOR + event.getOrdinal();
+    }
+
+    /// {@return the start at a checkpoint}
+    ///
+    /// @param field its name, for errors
+    public static OrderStart checkpoint(String field, String text) {
+        String[] parts = text.split(ORDINAL_SEPARATOR, 2);
+        if (parts[0].isEmpty()) {
+            throw Problem.invalid(field, "is not a checkpoint; use one that /v1/events has returned");
+        }
+        OrderStart.Builder start = OrderStart.newBuilder().setOpaqueCheckpoint(parts[0]);
+        if (parts.length > 1) {
+            start.setOrdinal(Parameters.wholeNumber(field, parts[1], Long.MAX_VALUE));
+        }
+        return start.build();
+    }
+
+    /// {@return the start at a commit time}
+    ///
+    /// @param field its name, for errors
+    public static OrderStart time(String field, String text) {
+        try {
+            return OrderStart.newBuilder().setCommitMicros(Micros.of(Times.parse(text))).build();
+        } catch (DateTimeException _) {
+            throw Problem.invalid(field, "is '%s'; expected start, end, or a time such as 2024-05-31T13:45:40Z; in a URL, write + as %%2B".formatted(text));
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.ridgeline.http.selection;
+
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.GetBoundsRequest;
+import io.ridgeline.api.v1.GetBoundsResponse;
+import io.ridgeline.api.v1.ReadStreamRequest;
+import io.ridgeline.http.exchange.Exchange;
+import io.ridgeline.http.exchange.Problem;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.vertx.core.Future;
+import java.util.Map;
+
+/// The unique name of a stream.
+public record StreamAddress(String stream, String partitionKey) {
+    private static final String METADATA_PREFIX = "$$";
+
+    /// {@return the stream in the path of a request}
+    public static StreamAddress of(Exchange exchange) {
+        String stream = exchange.variable("stream");
+        return new StreamAddress(stream, exchange.parameters().text("partitionKey").orElse(defaultKey(stream)));
+    }
+
+    /// {@return the partition key of a stream, unless a request names one}
+    public static String defaultKey(String stream) {
+        return stream.startsWith(METADATA_PREFIX) ? stream.substring(METADATA_PREFIX.length()) : stream;
+    }
+
+    /// {@return the entity tag of a stream with this last version}
+    public static String entityTag(long lastVersion) {
+        return "\"" + lastVersion + "\"";
+    }
+
+    /// {@return the stream with the metadata of this one}
+    public StreamAddress metadata() {
+        return new StreamAddress(METADATA_PREFIX + stream, partitionKey);
+    }
+
+    /// {@return the versions of the stream, with everything that was acknowledged before} Fails if it has a tombstone.
+    public Future<GetBoundsResponse> bounds(Exchange exchange) {
+        return exchange.call(EventStoreGrpc.getGetBoundsMethod(), GetBoundsRequest.newBuilder().setPartitionKey(partitionKey).setStream(stream).build())
+            .map(bounds -> {
+                if (bounds.getDeleted()) {
+                    throw new Problem(Refusal.of(ErrorCode.STREAM_DELETED, "the stream " + stream + " was deleted for good", Map.of("stream", stream)));
+                }
+                return bounds;
+            });
+    }
+
+    /// {@return the start of a request to read the stream}
+    public ReadStreamRequest.Builder read() {
+        return ReadStreamRequest.newBuilder().setStream(stream).setPartitionKey(partitionKey);
+    }
+}
