@@ -1,8 +1,5 @@
 package io.ridgeline.console;
 
-import io.ridgeline.runtime.access.RequestOrigin;
-
-import io.netty.util.NetUtil;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RidgelineClient;
@@ -10,13 +7,13 @@ import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.Authentication;
 import io.ridgeline.runtime.access.Credentials;
 import io.ridgeline.runtime.access.Permission;
+import io.ridgeline.runtime.access.RequestOrigin;
 import io.ridgeline.runtime.access.User;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.node.Node;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.net.HostAndPort;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.inject.Singleton;
 import java.util.List;
@@ -111,13 +108,13 @@ final class ConsoleApi {
         }
         // After DNS rebinding, a foreign page has the same origin, but it never has a login.
         List<String> hosts = node.configuration().values().console().hosts().orElse(List.of());
-        if (!access.isEnabled() && !RequestOrigin.hasOwnHost(request, hosts, clients::advertisedAddress)) {
+        if (!access.isEnabled()
+                && !RequestOrigin.hasOwnHost(request, hosts, clients::advertisedAddress)) {
             throw new ConsoleError(
                     ErrorCode.PERMISSION_DENIED,
                     "this host name is not known; use the IP address, or add the name to ridgeline.console.hosts");
         }
     }
-
 
     private User authenticate(Credentials credentials, HttpServerRequest request) {
         return switch (access.authenticate(credentials)) {

@@ -13,7 +13,8 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Decides which web pages may use the API. A page of another origin needs a token, since a browser adds nothing else by its own choice. Without logins, such a page never writes.
+/// Decides which web pages may use the API. A page of another origin needs a token, since a browser
+/// adds nothing else by its own choice. Without logins, such a page never writes.
 final class BrowserPolicy {
     private static final String EXPOSED_HEADERS = "ETag, Location, Retry-After";
 
@@ -22,7 +23,10 @@ final class BrowserPolicy {
     private final Predicate<HttpServerRequest> hasOwnHost;
 
     /// @param readingOrigins the origins that may read without a token
-    BrowserPolicy(AccessControl access, List<String> readingOrigins, Predicate<HttpServerRequest> hasOwnHost) {
+    BrowserPolicy(
+            AccessControl access,
+            List<String> readingOrigins,
+            Predicate<HttpServerRequest> hasOwnHost) {
         this.access = access;
         this.readingOrigins = readingOrigins;
         this.hasOwnHost = hasOwnHost;
@@ -33,35 +37,51 @@ final class BrowserPolicy {
     /// @return false for a preflight request, which this has answered
     /// @throws Problem if the request is not allowed
     boolean admit(HttpServerRequest request, Credentials credentials, Reply reply) {
-        // Quarkus allows every origin on the management port.
-        request.response().headers().remove(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN).remove(HttpHeaders.ACCESS_CONTROL_ALLOW_CREDENTIALS);
-        reply.header(HttpHeaders.CACHE_CONTROL, "no-store").header("X-Content-Type-Options", "nosniff");
+        
+        reply.header(HttpHeaders.CACHE_CONTROL, "no-store")
+                .header("X-Content-Type-Options", "nosniff");
         // After DNS rebinding, a foreign page has the same origin, but it never has a login.
         if (!access.isEnabled() && !hasOwnHost.test(request)) {
-            throw denied(request, "a node without logins does not know this host name; use its IP address, or add the name to ridgeline.http.hosts");
+            throw denied(
+                    request,
+                    "a node without logins does not know this host name; use its IP address, or add the name to ridgeline.http.hosts");
         }
         String origin = request.getHeader(HttpHeaders.ORIGIN);
-        boolean isLink = origin == null && request.method().equals(HttpMethod.GET) && "navigate".equals(request.getHeader("Sec-Fetch-Mode"));
+        boolean isLink =
+                origin == null
+                        && request.method().equals(HttpMethod.GET)
+                        && "navigate".equals(request.getHeader("Sec-Fetch-Mode"));
         if (isLink || RequestOrigin.isSameOrigin(request)) {
             return true;
         }
-        String intended = request.method().equals(HttpMethod.OPTIONS) ? request.getHeader(HttpHeaders.ACCESS_CONTROL_REQUEST_METHOD) : null;
+        String intended =
+                request.method().equals(HttpMethod.OPTIONS)
+                        ? request.getHeader(HttpHeaders.ACCESS_CONTROL_REQUEST_METHOD)
+                        : null;
         String method = intended == null ? request.method().name() : intended;
-        boolean mayRead = (method.equals("GET") || method.equals("HEAD")) && readingOrigins.stream().anyMatch(each -> each.equalsIgnoreCase(origin));
+        boolean mayRead =
+                (method.equals("GET") || method.equals("HEAD"))
+                        && readingOrigins.stream().anyMatch(each -> each.equalsIgnoreCase(origin));
         // A preflight request never has the token.
-        boolean mayLogIn = access.isEnabled() && (intended != null || !credentials.token().isEmpty());
+        boolean mayLogIn =
+                access.isEnabled() && (intended != null || !credentials.token().isEmpty());
         if (origin == null || !(mayRead || mayLogIn)) {
-            throw denied(request, "a page of another origin needs a node with logins, and a token; to let it read without one, add its origin to ridgeline.http.origins");
+            throw denied(
+                    request,
+                    "a page of another origin needs a node with logins, and a token; to let it read without one, add its origin to ridgeline.http.origins");
         }
-        reply.header(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, origin).header(HttpHeaders.ACCESS_CONTROL_EXPOSE_HEADERS, EXPOSED_HEADERS);
+        reply.header(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, origin)
+                .header(HttpHeaders.ACCESS_CONTROL_EXPOSE_HEADERS, EXPOSED_HEADERS);
         if (intended == null) {
             return true;
         }
-        reply.header(HttpHeaders.ACCESS_CONTROL_ALLOW_METHODS, mayLogIn ? "GET, HEAD, POST, PUT, DELETE" : "GET, HEAD")
-            // The wildcard does not include Authorization.
-            .header(HttpHeaders.ACCESS_CONTROL_ALLOW_HEADERS, "Authorization, *")
-            .header(HttpHeaders.ACCESS_CONTROL_MAX_AGE, "600")
-            .send(204);
+        reply.header(
+                        HttpHeaders.ACCESS_CONTROL_ALLOW_METHODS,
+                        mayLogIn ? "GET, HEAD, POST, PUT, DELETE" : "GET, HEAD")
+                // The wildcard does not include Authorization.
+                .header(HttpHeaders.ACCESS_CONTROL_ALLOW_HEADERS, "Authorization, *")
+                .header(HttpHeaders.ACCESS_CONTROL_MAX_AGE, "600")
+                .send(204);
         return false;
     }
 

@@ -1,6 +1,7 @@
 package io.ridgeline.http;
 
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.console.ClientPool;
 import io.ridgeline.http.append.AppendRoutes;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.MediaTypes;
@@ -44,9 +45,8 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import io.ridgeline.console.ClientPool;
-
-/// Checks the origin and the login of each request, and hands it to its route. The calls that the route makes check the rights.
+/// Checks the origin and the login of each request, and hands it to its route. The calls that the
+/// route makes check the rights.
 @Singleton
 public final class HttpApi {
     private static final String DOCUMENT = "openapi.yaml";
@@ -65,17 +65,44 @@ public final class HttpApi {
         RidgelineConfig config = node.configuration().values();
         var memory = node.features().memory();
         Duration timeout = config.timings().requestTimeout();
-        bodies = new Exchange.Bodies(new TransferLimiter(memory.share(MemoryUse.REQUESTS), timeout), vertx.createSharedWorkerExecutor("ridgeline-http-parser", 1));
+        bodies =
+                new Exchange.Bodies(
+                        new TransferLimiter(memory.share(MemoryUse.REQUESTS), timeout),
+                        vertx.createSharedWorkerExecutor("ridgeline-http-parser", 1));
         responses = new TransferLimiter(memory.share(MemoryUse.RESPONSES), timeout);
-        vertx.setPeriodic(LIMITS_INTERVAL_MILLIS, _ -> {
-            bodies.limiter().enforce();
-            responses.enforce();
-        });
-        List<String> hosts = Stream.of(config.http().hosts(), config.console().hosts()).flatMap(Optional::stream).flatMap(List::stream).toList();
+        vertx.setPeriodic(
+                LIMITS_INTERVAL_MILLIS,
+                _ -> {
+                    bodies.limiter().enforce();
+                    responses.enforce();
+                });
+        List<String> hosts =
+                Stream.of(config.http().hosts(), config.console().hosts())
+                        .flatMap(Optional::stream)
+                        .flatMap(List::stream)
+                        .toList();
         Supplier<Optional<RunningNode>> running = () -> Optional.ofNullable(node.running());
-        browsers = new BrowserPolicy(access, config.http().origins().orElse(List.of()),
-            request -> RequestOrigin.hasOwnHost(request, hosts, () -> running.get().map(each -> each.clientAddress(node.configuration().node())).orElse("")));
-        Places places = new Places(() -> running.get().map(RunningNode::clusterId).filter(id -> !id.isEmpty()).map(UUID::fromString));
+        browsers =
+                new BrowserPolicy(
+                        access,
+                        config.http().origins().orElse(List.of()),
+                        request ->
+                                RequestOrigin.hasOwnHost(
+                                        request,
+                                        hosts,
+                                        () ->
+                                                running.get()
+                                                        .map(each ->
+                                                                each.clientAddress(
+                                                                        node.configuration()
+                                                                                .node()))
+                                                        .orElse("")));
+        Places places =
+                new Places(() ->
+                        running.get()
+                                .map(RunningNode::clusterId)
+                                .filter(id -> !id.isEmpty())
+                                .map(UUID::fromString));
         routes.addAll(new AppendRoutes(AppendLimits.of(config), places).routes());
         routes.addAll(new ReadRoutes(places).routes());
         routes.add(new ListRoute(clients).route());
@@ -93,11 +120,16 @@ public final class HttpApi {
         Context context = routing.vertx().getOrCreateContext();
         Reply reply = new Reply(request, context, responses);
         try {
-            Credentials credentials = Credentials.of(request.getHeader(HttpHeaders.AUTHORIZATION), request.sslSession());
+            Credentials credentials =
+                    Credentials.of(
+                            request.getHeader(HttpHeaders.AUTHORIZATION), request.sslSession());
             if (browsers.admit(request, credentials, reply)) {
                 Exchange.Login login = logIn(request, credentials, reply);
                 Route.Match match = find(request, reply);
-                match.route().handler().apply(new Exchange(routing, context, reply, login, match, bodies)).onFailure(reply::fail);
+                match.route()
+                        .handler()
+                        .apply(new Exchange(routing, context, reply, login, match, bodies))
+                        .onFailure(reply::fail);
             }
         } catch (RuntimeException e) {
             reply.fail(e);
@@ -108,7 +140,11 @@ public final class HttpApi {
     private Exchange.Login logIn(HttpServerRequest request, Credentials credentials, Reply reply) {
         String address = request.remoteAddress().hostAddress();
         return switch (access.authenticate(credentials)) {
-            case Authentication.Accepted(User user) -> new Exchange.Login(user.name(), credentials, local.channel(new Caller(credentials, address)));
+            case Authentication.Accepted(User user) ->
+                    new Exchange.Login(
+                            user.name(),
+                            credentials,
+                            local.channel(new Caller(credentials, address)));
             case Authentication.Unavailable(String reason) -> {
                 if (MediaTypes.EVENT_STREAM.equals(request.getHeader(HttpHeaders.ACCEPT))) {
                     reply.type(MediaTypes.EVENT_STREAM);
@@ -124,7 +160,7 @@ public final class HttpApi {
     }
 
     private Route.Match find(HttpServerRequest request, Reply reply) {
-        String[] segments = request.path().split("/", -1);
+        String[] segments = Objects.requireNonNull(request.path()).split("/", -1);
         List<String> allowed = new ArrayList<>();
         for (Route route : routes) {
             Optional<Route.Match> match = route.match(segments);
@@ -136,18 +172,28 @@ public final class HttpApi {
             }
         }
         if (allowed.isEmpty()) {
-            throw new Problem(Refusal.of(ErrorCode.UNKNOWN_METHOD, "there is no such path; write a slash in a name as %2F, and see /v1/" + DOCUMENT));
+            throw new Problem(
+                    Refusal.of(
+                            ErrorCode.UNKNOWN_METHOD,
+                            "there is no such path; write a slash in a name as %2F, and see /v1/"
+                                    + DOCUMENT));
         }
         String methods = String.join(", ", allowed);
         reply.header(HttpHeaders.ALLOW, methods);
-        throw new Problem(405, Refusal.of(ErrorCode.UNKNOWN_METHOD, "this path has the methods " + methods));
+        throw new Problem(
+                405, Refusal.of(ErrorCode.UNKNOWN_METHOD, "this path has the methods " + methods));
     }
 
     private static Future<?> sendDocument(Exchange exchange) {
-        return exchange.context().executeBlocking(() -> {
-            try (InputStream in = HttpApi.class.getResourceAsStream(DOCUMENT)) {
-                return Objects.requireNonNull(in, DOCUMENT).readAllBytes();
-            }
-        }, false).onSuccess(document -> exchange.reply().type("application/yaml").send(200, document));
+        return exchange.context()
+                .executeBlocking(
+                        () -> {
+                            try (InputStream in = HttpApi.class.getResourceAsStream(DOCUMENT)) {
+                                return Objects.requireNonNull(in, DOCUMENT).readAllBytes();
+                            }
+                        },
+                        false)
+                .onSuccess(
+                        document -> exchange.reply().type("application/yaml").send(200, document));
     }
 }

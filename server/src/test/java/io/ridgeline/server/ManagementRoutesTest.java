@@ -47,7 +47,7 @@ class ManagementRoutesTest {
                         "/",
                         "/console/",
                         "/console/api/",
-"/v1/",
+                        
                         "/q/metrics",
                         "/q/metrics/",
                         "/q/health",

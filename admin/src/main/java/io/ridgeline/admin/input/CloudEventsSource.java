@@ -1,8 +1,5 @@
 package io.ridgeline.admin.input;
 
-import java.time.Instant;
-import java.util.function.Function;
-
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ridgeline.admin.json.JsonText;
@@ -12,13 +9,14 @@ import java.io.InputStream;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -54,13 +52,18 @@ public final class CloudEventsSource extends JsonSource {
     /// @param streamName a template such as `{source}/{subject}`
     public CloudEventsSource(InputStream in, Timestamps timestamps, String streamName)
             throws IOException {
- this(in, InputLimits.FILE, timestamps::parse, streamName);
-}
+        this(in, InputLimits.FILE, timestamps::parse, streamName);
+    }
 
-/// Creates a parser for a request.
-///
-/// @param timestamps parses the times of events, or throws [DateTimeException]
-public CloudEventsSource(InputStream in, InputLimits limits, Function<String, Instant> timestamps, String streamName) throws IOException {
+    /// Creates a parser for a request.
+    ///
+    /// @param timestamps parses the times of events, or throws [DateTimeException]
+    public CloudEventsSource(
+            InputStream in,
+            InputLimits limits,
+            Function<String, Instant> timestamps,
+            String streamName)
+            throws IOException {
         super(in, limits);
         this.timestamps = timestamps;
         this.streamName = streamName;
@@ -112,7 +115,7 @@ public CloudEventsSource(InputStream in, InputLimits limits, Function<String, In
         } else if (attributes.put(unicode(name), raw()) != null) {
             throw wrong(name + " appears twice");
         }
-requireFew(attributes.size(), "attributes");
+        requireFew(attributes.size(), "attributes");
     }
 
     @Override
@@ -181,7 +184,9 @@ requireFew(attributes.size(), "attributes");
         if (jsonData == null) {
             return binaryData == null ? new byte[0] : binaryData;
         }
-        return (JsonText.isJsonType(contentType) ? jsonData : strings.getOrDefault("data", jsonData))
+        return (JsonText.isJsonType(contentType)
+                        ? jsonData
+                        : strings.getOrDefault("data", jsonData))
                 .getBytes(StandardCharsets.UTF_8);
     }
 

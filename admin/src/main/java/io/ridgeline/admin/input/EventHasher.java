@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Hashes the content of events with SHA-256. Generated ids depend on the result, so it must never
@@ -15,7 +16,7 @@ public final class EventHasher {
     private final MessageDigest digest = sha256();
 
     /// {@return a new digest}
-public static MessageDigest sha256() {
+    public static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -24,14 +25,16 @@ public static MessageDigest sha256() {
     }
 
     /// {@return a UUID of version 8 (RFC 9562) from the first 16 bytes of a hash}
-public static UUID uuid(byte[] hash) {
-ByteBuffer bytes = ByteBuffer.wrap(hash);
+    public static UUID uuid(byte[] hash) {
+        ByteBuffer bytes = ByteBuffer.wrap(hash);
         long high = (bytes.getLong() & 0xFFFF_FFFF_FFFF_0FFFL) | 0x8000L;
         long low = (bytes.getLong() >>> 2) | (1L << 63);
         return new UUID(high, low);
-}
+    }
 
-/// @param scope tells equal events apart, such as their partition key
+    /// {@return the hash of an event}
+    ///
+    /// @param scope tells equal events apart, such as their partition key
     public byte[] hash(String scope, String stream, EventData event, @Nullable Instant timestamp) {
         add(scope);
         add(stream);

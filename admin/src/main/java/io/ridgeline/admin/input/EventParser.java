@@ -1,8 +1,5 @@
 package io.ridgeline.admin.input;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
-
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ridgeline.admin.json.JsonText;
@@ -19,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Reads events in the format that `ridgeline read --json` prints. Refuses unknown fields, because
 /// a misspelt field would otherwise be lost silently.
@@ -37,10 +36,14 @@ public final class EventParser extends JsonSource {
     @FunctionalInterface
     public interface Defaults {
         /// {@return the stream; null if each event must name it}
-        default @Nullable String stream() { return null; }
+        default @Nullable String stream() {
+            return null;
+        }
 
         /// {@return the partition key of a stream}
-        default String partitionKey(String stream) { return stream; }
+        default String partitionKey(String stream) {
+            return stream;
+        }
 
         /// {@return the id of the next event without one}
         ///
@@ -58,11 +61,21 @@ public final class EventParser extends JsonSource {
     /// Creates a parser for a request.
     ///
     /// @param timestamps parses the times of events, or throws [DateTimeException]
-    public EventParser(InputStream in, InputLimits limits, Function<String, Instant> timestamps, Defaults defaults) throws IOException {
+    public EventParser(
+            InputStream in,
+            InputLimits limits,
+            Function<String, Instant> timestamps,
+            Defaults defaults)
+            throws IOException {
         this(in, limits, timestamps, defaults, false);
     }
 
-    private EventParser(InputStream in, InputLimits limits, Function<String, Instant> timestamps, Defaults defaults, boolean nullIsEmpty)
+    private EventParser(
+            InputStream in,
+            InputLimits limits,
+            Function<String, Instant> timestamps,
+            Defaults defaults,
+            boolean nullIsEmpty)
             throws IOException {
         super(in, limits);
         this.defaults = defaults;
@@ -74,7 +87,8 @@ public final class EventParser extends JsonSource {
     /// or metadata}
     public static EventParser withNullAsEmpty(InputStream in, Timestamps timestamps)
             throws IOException {
-        return new EventParser(in, InputLimits.FILE, timestamps::parse, new EventIdGenerator()::of, true);
+        return new EventParser(
+                in, InputLimits.FILE, timestamps::parse, new EventIdGenerator()::of, true);
     }
 
     @Override
@@ -173,11 +187,11 @@ public final class EventParser extends JsonSource {
             if (parser.nextToken() == JsonToken.START_ARRAY) {
                 while (parser.nextToken() != JsonToken.END_ARRAY) {
                     found.add(new Tag(key, string("a value of the tag '" + key + "'")));
-requireFew(found.size(), "tags");
+                    requireFew(found.size(), "tags");
                 }
             } else {
                 found.add(new Tag(key, string("tag '" + key + "'")));
-requireFew(found.size(), "tags");
+                requireFew(found.size(), "tags");
             }
         }
         if (found.stream().distinct().count() < found.size()) {

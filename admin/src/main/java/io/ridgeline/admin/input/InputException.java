@@ -4,7 +4,7 @@ package io.ridgeline.admin.input;
 public final class InputException extends RuntimeException {
     private final long line;
     private final boolean isFatal;
-private boolean isTooLarge;
+    private boolean isTooLarge;
 
     /// An error after which the source can go on with its next event.
     public InputException(long line, String message) {
@@ -23,22 +23,24 @@ private boolean isTooLarge;
     }
 
     /// {@return the error for an event that exceeds the [InputLimits]}
-static InputException tooLarge(long line, String message) {
- InputException error = fatal(line, message);
- error.isTooLarge = true;
- return error;
-}
+    static InputException tooLarge(long line, String message) {
+        InputException error = fatal(line, message);
+        error.isTooLarge = true;
+        return error;
+    }
 
-/// {@return whether an event exceeds the [InputLimits]}
-public boolean isTooLarge() { return isTooLarge; }
+    /// {@return whether an event exceeds the [InputLimits]}
+    public boolean isTooLarge() {
+        return isTooLarge;
+    }
 
-/// {@return the line, or the place in another kind of source}
-public long line() {
+    /// {@return the line, or the place in another kind of source}
+    public long line() {
         return line;
     }
 
     /// {@return whether the source cannot go on}
-public boolean isFatal() {
+    public boolean isFatal() {
         return isFatal;
     }
 }

@@ -1,8 +1,5 @@
 package io.ridgeline.admin.input;
 
-import java.util.function.Consumer;
-import java.util.function.BiConsumer;
-
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
@@ -14,6 +11,8 @@ import io.ridgeline.admin.json.JsonText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Base64;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads events from JSON: one object per line, objects over several lines, or one array. Invalid
@@ -26,7 +25,7 @@ public abstract class JsonSource implements EventSource {
 
     private final TextReader text;
     private final int itemsMax;
-final JsonParser parser;
+    final JsonParser parser;
     private boolean started;
     private boolean inArray;
 
@@ -95,41 +94,44 @@ final JsonParser parser;
     }
 
     /// Reads the whole input as one object that has an array of events among its fields. Use it
-/// instead of [#next].
-///
-/// @param eventsField the name of the array
-/// @param others gets the name and the JSON text of each other field
-public final void readObject(String eventsField, Consumer<InputEvent> events, BiConsumer<String, String> others) throws IOException {
-    try {
-        if (parser.nextToken() != JsonToken.START_OBJECT) {
-            throw InputException.fatal(1, "expected an object with the field " + eventsField);
-        }
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            String name = parser.currentName();
-            JsonToken value = parser.nextToken();
-            if (!name.equals(eventsField)) {
-                others.accept(name, raw());
-                text.release(parser.currentLocation().getCharOffset());
-            } else if (value != JsonToken.START_ARRAY) {
-                throw InputException.fatal(lineOfToken(), name + " is not an array");
-            } else {
-                while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    line = lineOfToken();
-                    events.accept(readEvent(parser.currentToken()));
-                    line = 0;
+    /// instead of [#next].
+    ///
+    /// @param eventsField the name of the array
+    /// @param others gets the name and the JSON text of each other field
+    public final void readObject(
+            String eventsField, Consumer<InputEvent> events, BiConsumer<String, String> others)
+            throws IOException {
+        try {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw InputException.fatal(1, "expected an object with the field " + eventsField);
+            }
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                String name = parser.currentName();
+                JsonToken value = parser.nextToken();
+                if (!name.equals(eventsField)) {
+                    others.accept(name, raw());
+                    text.release(parser.currentLocation().getCharOffset());
+                } else if (value != JsonToken.START_ARRAY) {
+                    throw InputException.fatal(lineOfToken(), name + " is not an array");
+                } else {
+                    while (parser.nextToken() != JsonToken.END_ARRAY) {
+                        line = lineOfToken();
+                        events.accept(readEvent(parser.currentToken()));
+                        line = 0;
+                    }
                 }
             }
+            if (parser.nextToken() != null) {
+                throw InputException.fatal(lineOfToken(), "there is text after the object");
+            }
+        } catch (JsonProcessingException e) {
+            throw malformed(e);
         }
-        if (parser.nextToken() != null) {
-            throw InputException.fatal(lineOfToken(), "there is text after the object");
-        }
-    } catch (JsonProcessingException e) {
-        throw malformed(e);
     }
-}
 
-private InputEvent readEvent(JsonToken first) throws IOException {
-        int depthAround = parser.getParsingContext().getNestingDepth() - (first.isStructStart() ? 1 : 0);
+    private InputEvent readEvent(JsonToken first) throws IOException {
+        int depthAround =
+                parser.getParsingContext().getNestingDepth() - (first.isStructStart() ? 1 : 0);
         reset();
         try {
             if (first != JsonToken.START_OBJECT) {
@@ -162,13 +164,13 @@ private InputEvent readEvent(JsonToken first) throws IOException {
     }
 
     /// Refuses an event that has too many tags or attributes.
-final void requireFew(int count, String items) {
-    if (count > itemsMax) {
-        throw InputException.tooLarge(line, "an event has more than " + itemsMax + " " + items);
+    final void requireFew(int count, String items) {
+        if (count > itemsMax) {
+            throw InputException.tooLarge(line, "an event has more than " + itemsMax + " " + items);
+        }
     }
-}
 
-/// Explains an error of the JSON library.
+    /// Explains an error of the JSON library.
     private InputException malformed(JsonProcessingException e) {
         if (e instanceof StreamConstraintsException) {
             return InputException.fatal(

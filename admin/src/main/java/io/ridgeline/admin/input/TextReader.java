@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Keeps the text since the last [#release], so that parts of it can be copied verbatim.
 final class TextReader extends Reader {
-    
+
     private static final int GZIP_MAGIC = 0x1F8B;
 
     private static final String NUL =
@@ -25,24 +25,25 @@ final class TextReader extends Reader {
 
     private final InputStream in;
     private final ByteBuffer bytes;
-private final int eventCharsMax;
+    private final int eventCharsMax;
     private final CharsetDecoder decoder;
     private final boolean isCompressed;
     private boolean ended;
     private char[] kept;
     private int keptCount;
     private long keptOffset;
-private long releasedOffset;
+    private long releasedOffset;
     private long takenBytes;
     private long line = 1;
     private long column;
     private char previous;
     private @Nullable String fault;
 
-    TextReader(InputStream in, InputLimits limits) throws IOException { this.in = in;
-bytes = ByteBuffer.allocate(limits.bufferBytes()).limit(0);
-kept = new char[limits.bufferBytes()];
-eventCharsMax = limits.eventCharsMax();
+    TextReader(InputStream in, InputLimits limits) throws IOException {
+        this.in = in;
+        bytes = ByteBuffer.allocate(limits.bufferBytes()).limit(0);
+        kept = new char[limits.bufferBytes()];
+        eventCharsMax = limits.eventCharsMax();
         while (bytes.remaining() < 4 && !ended) {
             fill();
         }
@@ -114,9 +115,10 @@ eventCharsMax = limits.eventCharsMax();
             fault = NUL;
         }
         if (keptOffset + keptCount - releasedOffset > eventCharsMax) {
- throw InputException.tooLarge(line, "an event is longer than " + eventCharsMax + " characters");
-}
-if (kept.length - keptCount < accepted) {
+            throw InputException.tooLarge(
+                    line, "an event is longer than " + eventCharsMax + " characters");
+        }
+        if (kept.length - keptCount < accepted) {
             kept = Arrays.copyOf(kept, Math.max(2 * kept.length, keptCount + accepted));
         }
         System.arraycopy(from, offset, kept, keptCount, accepted);
@@ -135,7 +137,7 @@ if (kept.length - keptCount < accepted) {
     /// Forgets the text before a character.
     void release(long before) {
         releasedOffset = before;
-int released = (int) (before - keptOffset);
+        int released = (int) (before - keptOffset);
         // Copying after every event would move the same text repeatedly.
         if (released > kept.length / 2) {
             keptCount -= released;

@@ -13,55 +13,97 @@ import org.jspecify.annotations.Nullable;
 
 /// The JSON of a stored event, as `read --json` and the HTTP API write it. The names of the fields
 /// are part of the public interface. The components are those of [RecordedEvent].
-public record EventJson(UUID id, String stream, String partitionKey, long version, int partition, long sequence, long ordinal,
-  @Nullable Instant commitTime, String type, String contentType, ByteBuffer data, ByteBuffer metadata, List<Tag> tags, Instant created, int schemaId) {
+public record EventJson(
+        UUID id,
+        String stream,
+        String partitionKey,
+        long version,
+        int partition,
+        long sequence,
+        long ordinal,
+        @Nullable Instant commitTime,
+        String type,
+        String contentType,
+        ByteBuffer data,
+        ByteBuffer metadata,
+        List<Tag> tags,
+        Instant created,
+        int schemaId) {
 
-/// {@return the JSON of an event of the client}
-public static EventJson of(RecordedEvent event) {
- return new EventJson(event.id(), event.stream(), event.partitionKey(), event.version(), event.partition(), event.sequence(), event.ordinal(),
-  event.commitTime().orElse(null), event.type(), event.contentType(), event.data(), event.metadata(), event.tags(), event.created(), event.schemaId());
-}
+    /// {@return the JSON of an event of the client}
+    public static EventJson of(RecordedEvent event) {
+        return new EventJson(
+                event.id(),
+                event.stream(),
+                event.partitionKey(),
+                event.version(),
+                event.partition(),
+                event.sequence(),
+                event.ordinal(),
+                event.commitTime().orElse(null),
+                event.type(),
+                event.contentType(),
+                event.data(),
+                event.metadata(),
+                event.tags(),
+                event.created(),
+                event.schemaId());
+    }
 
-/// {@return the JSON of an event of the gRPC API}
-public static EventJson of(io.ridgeline.api.v1.RecordedEvent event) {
- ByteBuffer id = event.getId().asReadOnlyByteBuffer();
- return new EventJson(new UUID(id.getLong(), id.getLong()), event.getStream(),
-  event.getPartitionKey().isEmpty() ? event.getStream() : event.getPartitionKey(), event.getVersion(), event.getPartition(), event.getSequence(), event.getOrdinal(),
-  Micros.toOptional(event.getCommitMicros()).orElse(null), event.getType(), event.getContentType(), event.getData().asReadOnlyByteBuffer(), event.getMetadata().asReadOnlyByteBuffer(),
-  event.getTagsList().stream().map(tag -> new Tag(tag.getKey(), tag.getValue())).toList(), Micros.toInstant(event.getCreatedMicros()), event.getSchemaId());
-}
+    /// {@return the JSON of an event of the gRPC API}
+    public static EventJson of(io.ridgeline.api.v1.RecordedEvent event) {
+        ByteBuffer id = event.getId().asReadOnlyByteBuffer();
+        return new EventJson(
+                new UUID(id.getLong(), id.getLong()),
+                event.getStream(),
+                event.getPartitionKey().isEmpty() ? event.getStream() : event.getPartitionKey(),
+                event.getVersion(),
+                event.getPartition(),
+                event.getSequence(),
+                event.getOrdinal(),
+                Micros.toOptional(event.getCommitMicros()).orElse(null),
+                event.getType(),
+                event.getContentType(),
+                event.getData().asReadOnlyByteBuffer(),
+                event.getMetadata().asReadOnlyByteBuffer(),
+                event.getTagsList().stream()
+                        .map(tag -> new Tag(tag.getKey(), tag.getValue()))
+                        .toList(),
+                Micros.toInstant(event.getCreatedMicros()),
+                event.getSchemaId());
+    }
 
-/// Writes the event as an object without line breaks.
-public void write(JsonGenerator json) throws IOException {
-json.writeStartObject();
-            json.writeStringField("id", id.toString());
-            json.writeStringField("stream", stream);
-            json.writeNumberField("version", version);
-            json.writeNumberField("partition", Integer.toUnsignedLong(partition));
-            json.writeNumberField("sequence", sequence);
-            // A string, since JavaScript and jq would round the number.
-            json.writeStringField("ordinal", Long.toString(ordinal));
-            
-            if (commitTime != null) {
-                json.writeStringField("commitTime", commitTime.toString());
-            }
-            json.writeStringField("type", type);
-            if (!contentType.isEmpty()) {
-                json.writeStringField("contentType", contentType);
-            }
-            value(json, "data", data);
-            value(json, "metadata", metadata);
-            tags(json);
-            json.writeStringField("timestamp", created.toString());
-            if (schemaId != 0) {
-                json.writeNumberField("schemaId", Integer.toUnsignedLong(schemaId));
-            }
-            
-            if (!partitionKey.equals(stream)) {
-                json.writeStringField("partitionKey", partitionKey);
-            }
-            json.writeEndObject();
-            }
+    /// Writes the event as an object without line breaks.
+    public void write(JsonGenerator json) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("id", id.toString());
+        json.writeStringField("stream", stream);
+        json.writeNumberField("version", version);
+        json.writeNumberField("partition", Integer.toUnsignedLong(partition));
+        json.writeNumberField("sequence", sequence);
+        // A string, since JavaScript and jq would round the number.
+        json.writeStringField("ordinal", Long.toString(ordinal));
+
+        if (commitTime != null) {
+            json.writeStringField("commitTime", commitTime.toString());
+        }
+        json.writeStringField("type", type);
+        if (!contentType.isEmpty()) {
+            json.writeStringField("contentType", contentType);
+        }
+        value(json, "data", data);
+        value(json, "metadata", metadata);
+        tags(json);
+        json.writeStringField("timestamp", created.toString());
+        if (schemaId != 0) {
+            json.writeNumberField("schemaId", Integer.toUnsignedLong(schemaId));
+        }
+
+        if (!partitionKey.equals(stream)) {
+            json.writeStringField("partitionKey", partitionKey);
+        }
+        json.writeEndObject();
+    }
 
     /// Writes a string for a key with one value, and an array for several.
     private void tags(JsonGenerator json) throws IOException {
@@ -90,7 +132,8 @@ json.writeStartObject();
 
     /// Writes JSON as a value, other text as `…Text`, and other bytes as `…Base64`. JSON that does
     /// not fit on one line also gets its exact form as `…Text`.
-    private static void value(JsonGenerator json, String name, ByteBuffer bytes) throws IOException {
+    private static void value(JsonGenerator json, String name, ByteBuffer bytes)
+            throws IOException {
         if (!bytes.hasRemaining()) {
             return;
         }

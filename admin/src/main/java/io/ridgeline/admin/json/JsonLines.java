@@ -3,13 +3,9 @@ package io.ridgeline.admin.json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
 import io.ridgeline.client.RecordedEvent;
-import io.ridgeline.client.Tag;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.time.Instant;
-import java.util.List;
 
 /// Prints JSON objects, one per line. The names of the fields are part of the public interface.
 public final class JsonLines {

@@ -1,7 +1,5 @@
 package io.ridgeline.admin.json;
 
-import java.util.Locale;
-
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -17,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Functions for bytes that may be JSON.
@@ -108,12 +107,12 @@ public final class JsonText {
     }
 
     /// {@return whether the content type of an event stands for JSON}
-public static boolean isJsonType(String contentType) {
- String mediaType = contentType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
- return mediaType.isEmpty() || mediaType.endsWith("/json") || mediaType.endsWith("+json");
-}
+    public static boolean isJsonType(String contentType) {
+        String mediaType = contentType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+        return mediaType.isEmpty() || mediaType.endsWith("/json") || mediaType.endsWith("+json");
+    }
 
-/// {@return whether a text is safe to print}
+    /// {@return whether a text is safe to print}
     public static boolean isPrintable(String text) {
         return text.chars().noneMatch(c -> Character.isISOControl(c) && c != '\n' && c != '\t');
     }

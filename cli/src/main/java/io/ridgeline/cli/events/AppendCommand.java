@@ -1,11 +1,11 @@
 package io.ridgeline.cli.events;
 
+import io.ridgeline.admin.input.JsonProblems;
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.admin.json.JsonText;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.InputFiles;
-import io.ridgeline.admin.input.JsonProblems;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.cli.output.UserError;

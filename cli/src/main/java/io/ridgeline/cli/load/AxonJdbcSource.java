@@ -1,10 +1,10 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.InputException;
-import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.admin.input.EventSource;
-import io.ridgeline.cli.command.PostgresUrl;
+import io.ridgeline.admin.input.InputEvent;
+import io.ridgeline.admin.input.InputException;
 import io.ridgeline.admin.input.Uuids;
+import io.ridgeline.cli.command.PostgresUrl;
 import io.ridgeline.client.EventData;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

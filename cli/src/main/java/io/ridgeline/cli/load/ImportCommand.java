@@ -1,14 +1,14 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.EventSource;
 import io.ridgeline.admin.input.CloudEventsSource;
 import io.ridgeline.admin.input.EventParser;
+import io.ridgeline.admin.input.EventSource;
+import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.command.ConsentOption;
 import io.ridgeline.cli.command.InputFiles;
 import io.ridgeline.cli.command.TimeOptions;
-import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.cli.output.Style;

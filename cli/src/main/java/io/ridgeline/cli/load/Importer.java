@@ -1,10 +1,10 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.RepeatedLineCounter;
 import io.ridgeline.admin.input.EventHasher;
-import io.ridgeline.admin.input.InputException;
-import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.admin.input.EventSource;
+import io.ridgeline.admin.input.InputEvent;
+import io.ridgeline.admin.input.InputException;
+import io.ridgeline.admin.input.RepeatedLineCounter;
 import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.EventData;

@@ -1,8 +1,5 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.RepeatedLineCounter;
-import io.ridgeline.admin.input.InputEvent;
-import io.ridgeline.admin.input.EventSource;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.kurrent.dbclient.KurrentDBClient;
@@ -13,6 +10,9 @@ import io.kurrent.dbclient.ReadStreamOptions;
 import io.kurrent.dbclient.RecordedEvent;
 import io.kurrent.dbclient.ResolvedEvent;
 import io.kurrent.dbclient.StreamNotFoundException;
+import io.ridgeline.admin.input.EventSource;
+import io.ridgeline.admin.input.InputEvent;
+import io.ridgeline.admin.input.RepeatedLineCounter;
 import io.ridgeline.client.EventData;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.RepeatedLineCounter;
-import io.ridgeline.admin.input.InputException;
 import io.ridgeline.admin.input.InputEvent;
+import io.ridgeline.admin.input.InputException;
+import io.ridgeline.admin.input.RepeatedLineCounter;
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.ErrorCode;

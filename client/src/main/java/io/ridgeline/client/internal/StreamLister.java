@@ -30,8 +30,8 @@ public final class StreamLister {
     private final ListStreamsRequest request;
 
     /// Creates a lister.
-///
-/// @param anyNode sends a request to a node that accepts it
+    ///
+    /// @param anyNode sends a request to a node that accepts it
     /// @param request has the prefix and the limit
     public StreamLister(
             Function<ListStreamsRequest, ListStreamsResponse> anyNode, ListStreamsRequest request) {
@@ -40,8 +40,8 @@ public final class StreamLister {
     }
 
     /// {@return the page at a token}
-///
-/// @param token empty for the first page
+    ///
+    /// @param token empty for the first page
     public StreamPage page(String token) {
         Matcher parts = TOKEN.matcher(token);
         if (token.isEmpty()) {

@@ -1,13 +1,12 @@
 package io.ridgeline.client.internal;
 
-import io.ridgeline.client.StreamPage;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.StreamName;
 import io.ridgeline.api.v1.StreamSummary;
+import io.ridgeline.client.StreamPage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

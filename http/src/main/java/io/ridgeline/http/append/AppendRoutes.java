@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.ridgeline.api.v1.Trim;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.internal.PositionCodec;
+import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.JsonValue;
 import io.ridgeline.http.exchange.MediaTypes;
@@ -34,21 +35,49 @@ public final class AppendRoutes {
     /// {@return the routes}
     public List<Route> routes() {
         return List.of(
-            new Route(HttpMethod.POST, "/v1/streams/{stream}", List.of("expect", "partitionKey"), this::appendToStream),
-            new Route(HttpMethod.DELETE, "/v1/streams/{stream}", List.of("expect", "partitionKey", "upToVersion", "keepLast", "tombstone"), AppendRoutes::delete),
-            new Route(HttpMethod.PUT, "/v1/streams/{stream}/metadata", List.of("expect", "partitionKey"), this::putMetadata),
-            new Route(HttpMethod.POST, "/v1/events", List.of(), exchange -> commit(exchange, bodies.events(exchange, null, withoutStream(exchange)))),
-            new Route(HttpMethod.POST, "/v1/transactions", List.of(), exchange -> commit(exchange, bodies.transaction(exchange, withoutStream(exchange)))));
+                new Route(
+                        HttpMethod.POST,
+                        "/v1/streams/{stream}",
+                        List.of("expect", "partitionKey"),
+                        this::appendToStream),
+                new Route(
+                        HttpMethod.DELETE,
+                        "/v1/streams/{stream}",
+                        List.of("expect", "partitionKey", "upToVersion", "keepLast", "tombstone"),
+                        AppendRoutes::delete),
+                new Route(
+                        HttpMethod.PUT,
+                        "/v1/streams/{stream}/metadata",
+                        List.of("expect", "partitionKey"),
+                        this::putMetadata),
+                new Route(
+                        HttpMethod.POST,
+                        "/v1/events",
+                        List.of(),
+                        exchange ->
+                                commit(
+                                        exchange,
+                                        bodies.events(exchange, null, withoutStream(exchange)))),
+                new Route(
+                        HttpMethod.POST,
+                        "/v1/transactions",
+                        List.of(),
+                        exchange ->
+                                commit(
+                                        exchange,
+                                        bodies.transaction(exchange, withoutStream(exchange)))));
     }
 
     private Future<?> appendToStream(Exchange exchange) {
         StreamAddress target = StreamAddress.of(exchange);
-        return bodies.events(exchange, target, onStream(exchange, target)).compose(Transaction::commit)
-            .onSuccess(result -> tagged(exchange, result).send(201, result.json(places)));
+        return bodies.events(exchange, target, onStream(exchange, target))
+                .compose(Transaction::commit)
+                .onSuccess(result -> tagged(exchange, result).send(201, result.json(places)));
     }
 
     private Future<?> commit(Exchange exchange, Future<Transaction> received) {
-        return received.compose(Transaction::commit).onSuccess(result -> exchange.reply().send(201, result.json(places)));
+        return received.compose(Transaction::commit)
+                .onSuccess(result -> exchange.reply().send(201, result.json(places)));
     }
 
     private Future<?> putMetadata(Exchange exchange) {
@@ -56,14 +85,17 @@ public final class AppendRoutes {
         Transaction transaction = onStream(exchange, target);
         MediaTypes.require(exchange.request(), List.of(MediaTypes.JSON));
         return exchange.body(bodies.dataLimit(), body -> JsonValue.parse("body", body.nioBuffer()))
-            .compose(value -> {
-                if (!value.json().startsWith("{")) {
-                    throw value.invalid("is not an object");
-                }
-                transaction.add(target, EventData.json("$metadata", value.json()).withId(transaction.nextId(target.partitionKey())));
-                return transaction.commit();
-            })
-            .onSuccess(result -> tagged(exchange, result).send(204));
+                .compose(value -> {
+                    if (!value.json().startsWith("{")) {
+                        throw value.invalid("is not an object");
+                    }
+                    transaction.add(
+                            target,
+                            EventData.json(MetadataStreams.TYPE, value.json())
+                                    .withId(transaction.nextId(target.partitionKey())));
+                    return transaction.commit();
+                })
+                .onSuccess(result -> tagged(exchange, result).send(204));
     }
 
     private static Future<?> delete(Exchange exchange) {
@@ -71,17 +103,27 @@ public final class AppendRoutes {
         Transaction transaction = onStream(exchange, target);
         Parameters parameters = exchange.parameters();
         parameters.requireAtMostOne("upToVersion", "keepLast", "tombstone");
-        Trim.Builder trim = Trim.newBuilder().setId(PositionCodec.encode(transaction.nextId(target.partitionKey())))
-            .setStream(target.stream()).setKeepLast(parameters.number("keepLast").orElse(0L));
+        Trim.Builder trim =
+                Trim.newBuilder()
+                        .setId(PositionCodec.encode(transaction.nextId(target.partitionKey())))
+                        .setStream(target.stream())
+                        .setKeepLast(parameters.number("keepLast").orElse(0L));
         parameters.number("upToVersion").ifPresent(trim::setUpToVersion);
         if (parameters.isChosen("tombstone", "false", "true")) {
             trim.setTombstone(Trim.Tombstone.getDefaultInstance());
         }
         transaction.part(target.partitionKey()).setTrim(trim);
-        // An option that was put into the body by mistake must not turn into the deletion of everything.
+        // An option that was put into the body by mistake must not turn into the deletion of
+        // everything.
         return exchange.body(RequestBody.Limit.SMALL, ByteBuf::isReadable)
-            .compose(hasBody -> hasBody ? Future.failedFuture(Problem.invalid("body", "this request has none; give its options in the URL")) : transaction.commit())
-            .onSuccess(_ -> exchange.reply().send(204));
+                .compose(hasBody ->
+                        hasBody
+                                ? Future.failedFuture(
+                                        Problem.invalid(
+                                                "body",
+                                                "this request has none; give its options in the URL"))
+                                : transaction.commit())
+                .onSuccess(_ -> exchange.reply().send(204));
     }
 
     private static Transaction onStream(Exchange exchange, StreamAddress target) {
@@ -92,7 +134,9 @@ public final class AppendRoutes {
 
     private static Transaction withoutStream(Exchange exchange) {
         if (Conditions.areInHeaders(exchange)) {
-            throw Problem.invalid("If-Match", "only a URL with a stream has a version; use the conditions of /v1/transactions");
+            throw Problem.invalid(
+                    "If-Match",
+                    "only a URL with a stream has a version; use the conditions of /v1/transactions");
         }
         return new Transaction(exchange);
     }

@@ -11,7 +11,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// Converts a CloudEvent from the binary mode of the [HTTP binding](https://github.com/cloudevents/spec/blob/v1.0.2/cloudevents/bindings/http-protocol-binding.md) to the structured one, so that both are stored alike.
+/// Converts a CloudEvent from the binary mode of the [HTTP
+/// binding](https://github.com/cloudevents/spec/blob/v1.0.2/cloudevents/bindings/http-protocol-binding.md)
+/// to the structured one, so that both are stored alike.
 final class BinaryCloudEvent {
     private static final String PREFIX = "ce-";
     private static final Pattern NAME = Pattern.compile("(?!data$|datacontenttype$)[a-z0-9]+");
@@ -39,11 +41,16 @@ final class BinaryCloudEvent {
             json.writeStartObject();
             for (Map.Entry<String, String> header : request.headers()) {
                 if (isAttribute(header.getKey())) {
-                    String name = header.getKey().substring(PREFIX.length()).toLowerCase(Locale.ROOT);
+                    String name =
+                            header.getKey().substring(PREFIX.length()).toLowerCase(Locale.ROOT);
                     if (!NAME.matcher(name).matches()) {
-                        throw Problem.invalid(header.getKey(), "is not an attribute: names have only letters and digits, the data is the body, and its type is the Content-Type");
+                        throw Problem.invalid(
+                                header.getKey(),
+                                "is not an attribute: names have only letters and digits, the data is the body, and its type is the Content-Type");
                     }
-                    json.writeStringField(name, PercentEncoding.decode(unquote(header.getValue()), header.getKey()));
+                    json.writeStringField(
+                            name,
+                            PercentEncoding.decode(unquote(header.getValue()), header.getKey()));
                 }
             }
             String type = request.getHeader(HttpHeaders.CONTENT_TYPE);
@@ -60,6 +67,7 @@ final class BinaryCloudEvent {
 
     private static String unquote(String value) {
         return value.length() > 1 && value.startsWith("\"") && value.endsWith("\"")
-            ? ESCAPE.matcher(value.substring(1, value.length() - 1)).replaceAll("$1") : value;
+                ? ESCAPE.matcher(value.substring(1, value.length() - 1)).replaceAll("$1")
+                : value;
     }
 }

@@ -26,53 +26,91 @@ final class Conditions {
 
     /// {@return whether a request has a precondition of HTTP}
     static boolean areInHeaders(Exchange exchange) {
-        return exchange.request().headers().contains(IF_MATCH) || exchange.request().headers().contains(IF_NONE_MATCH);
+        return exchange.request().headers().contains(IF_MATCH)
+                || exchange.request().headers().contains(IF_NONE_MATCH);
     }
 
     /// Adds the conditions that the URL and the headers of a request have for its stream.
     static void addOfStream(Exchange exchange, StreamAddress target, Transaction transaction) {
-        Consumer<AppendCondition> add = condition -> transaction.part(target.partitionKey()).addConditions(condition);
+        Consumer<AppendCondition> add =
+                condition -> transaction.part(target.partitionKey()).addConditions(condition);
         if (areInHeaders(exchange)) {
             exchange.parameters().refuse("together with If-Match or If-None-Match", "expect");
         }
-        exchange.parameters().text("expect").ifPresent(value -> add.accept(expect("expect", target.stream(), value)));
-        exchange.header(IF_MATCH).ifPresent(value -> {
-            // A proxy that compresses a response makes its tag weak. The version remains exact.
-            Matcher tag = ENTITY_TAG.matcher(value);
-            if (!value.equals("*") && !tag.matches()) {
-                throw Problem.invalid(IF_MATCH, "is '%s'; expected *, or one ETag with its quotes, such as \"3\"".formatted(value));
-            }
-            add.accept(expect(IF_MATCH, target.stream(), value.equals("*") ? "exists" : tag.group(1)));
-        });
-        exchange.header(IF_NONE_MATCH).ifPresent(value -> {
-            if (!value.equals("*")) {
-                throw Problem.invalid(IF_NONE_MATCH, "is '%s'; a write can only have *, which expects a new stream".formatted(value));
-            }
-            add.accept(expect(IF_NONE_MATCH, target.stream(), "none"));
-        });
+        exchange.parameters()
+                .text("expect")
+                .ifPresent(value -> add.accept(expect("expect", target.stream(), value)));
+        exchange.header(IF_MATCH)
+                .ifPresent(value -> {
+                    // A proxy that compresses a response makes its tag weak. The version remains
+                    // exact.
+                    Matcher tag = ENTITY_TAG.matcher(value);
+                    if (!value.equals("*") && !tag.matches()) {
+                        throw Problem.invalid(
+                                IF_MATCH,
+                                "is '%s'; expected *, or one ETag with its quotes, such as \"3\""
+                                        .formatted(value));
+                    }
+                    add.accept(
+                            expect(
+                                    IF_MATCH,
+                                    target.stream(),
+                                    value.equals("*") ? "exists" : tag.group(1)));
+                });
+        exchange.header(IF_NONE_MATCH)
+                .ifPresent(value -> {
+                    if (!value.equals("*")) {
+                        throw Problem.invalid(
+                                IF_NONE_MATCH,
+                                "is '%s'; a write can only have *, which expects a new stream"
+                                        .formatted(value));
+                    }
+                    add.accept(expect(IF_NONE_MATCH, target.stream(), "none"));
+                });
     }
 
     /// Adds a condition from the body of a transaction.
     static void add(JsonValue json, Transaction transaction) {
         if (json.entries().containsKey("query")) {
             JsonValue.Fields fields = json.fields("partitionKey", "query", "after");
-            QueryCondition.Builder condition = QueryCondition.newBuilder().setQuery(Filters.query(fields.get("query").orElseThrow(() -> json.invalid("query is null"))));
-            fields.get("after").ifPresent(after -> {
-                Position position = Places.position("after", after.text());
-                if (position.getPartitionsCount() > 1) {
-                    throw after.invalid("covers several partitions; use the position of a read of the partition key");
-                }
-                position.getPartitionsList().forEach(condition::setAfter);
-                condition.setClusterId(position.getClusterId());
-            });
-            transaction.part(fields.text("partitionKey").orElseThrow(() -> json.invalid("a query needs a partitionKey")))
-                .addConditions(AppendCondition.newBuilder().setNoMatch(condition));
+            QueryCondition.Builder condition =
+                    QueryCondition.newBuilder()
+                            .setQuery(
+                                    Filters.query(
+                                            fields.get("query")
+                                                    .orElseThrow(
+                                                            () -> json.invalid("query is null"))));
+            fields.get("after")
+                    .ifPresent(after -> {
+                        Position position = Places.position("after", after.text());
+                        if (position.getPartitionsCount() > 1) {
+                            throw after.invalid(
+                                    "covers several partitions; use the position of a read of the partition key");
+                        }
+                        position.getPartitionsList().forEach(condition::setAfter);
+                        condition.setClusterId(position.getClusterId());
+                    });
+            transaction
+                    .part(
+                            fields.text("partitionKey")
+                                    .orElseThrow(
+                                            () -> json.invalid("a query needs a partitionKey")))
+                    .addConditions(AppendCondition.newBuilder().setNoMatch(condition));
         } else {
             JsonValue.Fields fields = json.fields("stream", "partitionKey", "expect");
-            Supplier<Problem> incomplete = () -> json.invalid("expected stream and expect, or partitionKey and query");
+            Supplier<Problem> incomplete =
+                    () -> json.invalid("expected stream and expect, or partitionKey and query");
             String stream = fields.text("stream").orElseThrow(incomplete);
-            transaction.part(fields.text("partitionKey").filter(key -> !key.isEmpty()).orElse(StreamAddress.defaultKey(stream)))
-                .addConditions(expect("expect", stream, fields.get("expect").orElseThrow(incomplete).scalar()));
+            transaction
+                    .part(
+                            fields.text("partitionKey")
+                                    .filter(key -> !key.isEmpty())
+                                    .orElse(StreamAddress.defaultKey(stream)))
+                    .addConditions(
+                            expect(
+                                    "expect",
+                                    stream,
+                                    fields.get("expect").orElseThrow(incomplete).scalar()));
         }
     }
 
@@ -81,12 +119,17 @@ final class Conditions {
         switch (value) {
             case "any" -> condition.setAny(StreamCondition.Any.getDefaultInstance());
             case "none" -> condition.setNoStream(StreamCondition.NoStream.getDefaultInstance());
-            case "exists" -> condition.setStreamExists(StreamCondition.StreamExists.getDefaultInstance());
+            case "exists" ->
+                    condition.setStreamExists(StreamCondition.StreamExists.getDefaultInstance());
             case "empty" -> condition.setEmpty(StreamCondition.Empty.getDefaultInstance());
-            case "not-empty" -> condition.setNotEmpty(StreamCondition.NotEmpty.getDefaultInstance());
+            case "not-empty" ->
+                    condition.setNotEmpty(StreamCondition.NotEmpty.getDefaultInstance());
             default -> {
                 if (!Parameters.isDigits(value)) {
-                    throw Problem.invalid(field, "is '%s'; expected the version of the last event, none, exists, empty, not-empty or any".formatted(value));
+                    throw Problem.invalid(
+                            field,
+                            "is '%s'; expected the version of the last event, none, exists, empty, not-empty or any"
+                                    .formatted(value));
                 }
                 condition.setExactVersion(Parameters.wholeNumber(field, value, Long.MAX_VALUE));
             }

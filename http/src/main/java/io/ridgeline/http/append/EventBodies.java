@@ -34,7 +34,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Receives the bodies with events, and adds their content to a [Transaction].
 final class EventBodies {
-    private static final List<String> TYPES = List.of(MediaTypes.JSON, MediaTypes.LINES, MediaTypes.JSONL, MediaTypes.CLOUD_EVENT, MediaTypes.CLOUD_EVENTS);
+    private static final List<String> TYPES =
+            List.of(
+                    MediaTypes.JSON,
+                    MediaTypes.LINES,
+                    MediaTypes.JSONL,
+                    MediaTypes.CLOUD_EVENT,
+                    MediaTypes.CLOUD_EVENTS);
 
     /// Allows for the names of fields, and for tags.
     private static final int OVERHEAD_BYTES = 256 << 10;
@@ -49,8 +55,14 @@ final class EventBodies {
 
     EventBodies(AppendLimits limits) {
         this.limits = limits;
-        bodyLimit = new RequestBody.Limit(asJson(limits.transactionBytesMax()), "that follows from ridgeline.limits.transaction-bytes");
-        dataLimit = new RequestBody.Limit((int) Math.min(limits.eventBytesMax(), Integer.MAX_VALUE), "ridgeline.limits.event-bytes");
+        bodyLimit =
+                new RequestBody.Limit(
+                        asJson(limits.transactionBytesMax()),
+                        "that follows from ridgeline.limits.transaction-bytes");
+        dataLimit =
+                new RequestBody.Limit(
+                        (int) Math.min(limits.eventBytesMax(), Integer.MAX_VALUE),
+                        "ridgeline.limits.event-bytes");
     }
 
     /// Base64 and escapes make data longer, and an export can have it in two forms.
@@ -66,62 +78,139 @@ final class EventBodies {
     /// Receives events in any of their forms.
     ///
     /// @param target the stream in the URL; null if the events name theirs
-    Future<Transaction> events(Exchange exchange, @Nullable StreamAddress target, Transaction transaction) {
+    Future<Transaction> events(
+            Exchange exchange, @Nullable StreamAddress target, Transaction transaction) {
         HttpServerRequest request = exchange.request();
-        boolean isStructured = MediaTypes.withoutParameters(request.getHeader(HttpHeaders.CONTENT_TYPE)).startsWith("application/cloudevents");
+        boolean isStructured =
+                MediaTypes.withoutParameters(request.getHeader(HttpHeaders.CONTENT_TYPE))
+                        .startsWith("application/cloudevents");
         boolean isBinary = !isStructured && BinaryCloudEvent.isIn(request);
         if (!isBinary) {
             MediaTypes.require(request, TYPES);
         }
-        return exchange.body(isBinary ? dataLimit : bodyLimit, body -> parse(transaction, () -> {
-            InputLimits input = inputLimits(body);
-            InputStream in = isBinary ? new ByteArrayInputStream(BinaryCloudEvent.toStructured(request, body)) : new ByteBufInputStream(body);
-            boolean isCloudEvent = isBinary || isStructured;
-            try (JsonSource source = isCloudEvent
-                    ? new CloudEventsSource(in, input, Times::parse, CloudEventsSource.SUBJECT)
-                    : new EventParser(in, input, Times::parse, new Defaults(target, transaction))) {
-                for (InputEvent event = source.next(); event != null; event = source.next()) {
-                    StreamAddress named = new StreamAddress(event.stream(), event.partitionKey());
-                    if (target != null && !isCloudEvent && !named.equals(target)) {
-                        throw Problem.invalid("body", "line %d: the event has the stream '%s' and the partition key '%s', which differ from those in the URL; post it to /v1/events"
-                            .formatted(event.number(), event.stream(), event.partitionKey()));
-                    }
-                    add(transaction, target == null ? named : target, event.event());
-                }
-            }
-        }));
+        return exchange.body(
+                isBinary ? dataLimit : bodyLimit,
+                body ->
+                        parse(
+                                transaction,
+                                () -> {
+                                    InputLimits input = inputLimits(body);
+                                    InputStream in =
+                                            isBinary
+                                                    ? new ByteArrayInputStream(
+                                                            BinaryCloudEvent.toStructured(
+                                                                    request, body))
+                                                    : new ByteBufInputStream(body);
+                                    boolean isCloudEvent = isBinary || isStructured;
+                                    try (JsonSource source =
+                                            isCloudEvent
+                                                    ? new CloudEventsSource(
+                                                            in,
+                                                            input,
+                                                            Times::parse,
+                                                            CloudEventsSource.SUBJECT)
+                                                    : new EventParser(
+                                                            in,
+                                                            input,
+                                                            Times::parse,
+                                                            new Defaults(target, transaction))) {
+                                        for (InputEvent event = source.next();
+                                                event != null;
+                                                event = source.next()) {
+                                            StreamAddress named =
+                                                    new StreamAddress(
+                                                            event.stream(), event.partitionKey());
+                                            if (target != null
+                                                    && !isCloudEvent
+                                                    && !named.equals(target)) {
+                                                throw Problem.invalid(
+                                                        "body",
+                                                        "line %d: the event has the stream '%s' and the partition key '%s', which differ from those in the URL; post it to /v1/events"
+                                                                .formatted(
+                                                                        event.number(),
+                                                                        event.stream(),
+                                                                        event.partitionKey()));
+                                            }
+                                            add(
+                                                    transaction,
+                                                    target == null ? named : target,
+                                                    event.event());
+                                        }
+                                    }
+                                }));
     }
 
     /// Receives an object with events and conditions.
     Future<Transaction> transaction(Exchange exchange, Transaction transaction) {
         MediaTypes.require(exchange.request(), List.of(MediaTypes.JSON));
-        return exchange.body(bodyLimit, body -> parse(transaction, () -> {
-            List<JsonValue> conditions = new ArrayList<>();
-            try (JsonSource source = new EventParser(new ByteBufInputStream(body), inputLimits(body), Times::parse, new Defaults(null, transaction))) {
-                source.readObject("events",
-                    event -> add(transaction, new StreamAddress(event.stream(), event.partitionKey()), event.event()),
-                    (name, json) -> {
-                        if (!name.equals("conditions")) {
-                            throw Problem.invalid(name, "is not a known field; there are events, conditions");
-                        } else if (!conditions.isEmpty()) {
-                            throw Problem.invalid(name, "appears twice");
-                        } else if (json.length() > CONDITIONS_CHARS_MAX) {
-                            throw tooLarge(name, "more than " + CONDITIONS_CHARS_MAX + " characters");
-                        }
-                        conditions.add(JsonValue.parse(name, json.equals("null") ? "[]" : json));
-                    });
-            }
-            conditions.forEach(array -> array.elements().forEach(condition -> Conditions.add(condition, transaction)));
-        }));
+        return exchange.body(
+                bodyLimit,
+                body ->
+                        parse(
+                                transaction,
+                                () -> {
+                                    List<JsonValue> conditions = new ArrayList<>();
+                                    try (JsonSource source =
+                                            new EventParser(
+                                                    new ByteBufInputStream(body),
+                                                    inputLimits(body),
+                                                    Times::parse,
+                                                    new Defaults(null, transaction))) {
+                                        source.readObject(
+                                                "events",
+                                                event ->
+                                                        add(
+                                                                transaction,
+                                                                new StreamAddress(
+                                                                        event.stream(),
+                                                                        event.partitionKey()),
+                                                                event.event()),
+                                                (name, json) -> {
+                                                    if (!name.equals("conditions")) {
+                                                        throw Problem.invalid(
+                                                                name,
+                                                                "is not a known field; there are events, conditions");
+                                                    } else if (!conditions.isEmpty()) {
+                                                        throw Problem.invalid(
+                                                                name, "appears twice");
+                                                    } else if (json.length()
+                                                            > CONDITIONS_CHARS_MAX) {
+                                                        throw tooLarge(
+                                                                name,
+                                                                "more than "
+                                                                        + CONDITIONS_CHARS_MAX
+                                                                        + " characters");
+                                                    }
+                                                    conditions.add(
+                                                            JsonValue.parse(
+                                                                    name,
+                                                                    json.equals("null")
+                                                                            ? "[]"
+                                                                            : json));
+                                                });
+                                    }
+                                    conditions.forEach(array ->
+                                            array.elements()
+                                                    .forEach(condition ->
+                                                            Conditions.add(
+                                                                    condition, transaction)));
+                                }));
     }
 
     private InputLimits inputLimits(ByteBuf body) {
-        return new InputLimits(Math.clamp(body.readableBytes(), Long.SIZE, BUFFER_BYTES_MAX), asJson(limits.eventBytesMax()), Math.max(ATTRIBUTES_MAX, limits.eventTagsMax() + 1));
+        return new InputLimits(
+                Math.clamp(body.readableBytes(), Long.SIZE, BUFFER_BYTES_MAX),
+                asJson(limits.eventBytesMax()),
+                Math.max(ATTRIBUTES_MAX, limits.eventTagsMax() + 1));
     }
 
     private void add(Transaction transaction, StreamAddress target, EventData event) {
         if (transaction.eventCount() == limits.transactionEventsMax()) {
-            throw tooLarge("body", "more than " + limits.transactionEventsMax() + " events, the limit ridgeline.limits.transaction-events");
+            throw tooLarge(
+                    "body",
+                    "more than "
+                            + limits.transactionEventsMax()
+                            + " events, the limit ridgeline.limits.transaction-events");
         }
         transaction.add(target, event);
     }
@@ -138,16 +227,20 @@ final class EventBodies {
             throw e.isTooLarge() ? tooLarge("body", cause) : Problem.invalid("body", cause);
         }
         if (transaction.eventCount() == 0) {
-            throw Problem.invalid("body", "has no events; send at least one, such as {\"type\": \"Placed\", \"data\": {}}");
+            throw Problem.invalid(
+                    "body",
+                    "has no events; send at least one, such as {\"type\": \"Placed\", \"data\": {}}");
         }
         return transaction;
     }
 
     private static Problem tooLarge(String field, String cause) {
-        return new Problem(Refusal.of(ErrorCode.TOO_LARGE, field + ": " + cause, Map.of("field", field)));
+        return new Problem(
+                Refusal.of(ErrorCode.TOO_LARGE, field + ": " + cause, Map.of("field", field)));
     }
 
-    private record Defaults(@Nullable StreamAddress target, Transaction transaction) implements EventParser.Defaults {
+    private record Defaults(@Nullable StreamAddress target, Transaction transaction)
+            implements EventParser.Defaults {
         @Override
         public @Nullable String stream() {
             return target == null ? null : target.stream();
@@ -159,7 +252,8 @@ final class EventBodies {
         }
 
         @Override
-        public UUID id(String partitionKey, String stream, EventData event, @Nullable Instant timestamp) {
+        public UUID id(
+                String partitionKey, String stream, EventData event, @Nullable Instant timestamp) {
             return transaction.nextId(partitionKey);
         }
     }

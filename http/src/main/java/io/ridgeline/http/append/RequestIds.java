@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Generates the missing ids of one request. With an `Idempotency-Key`, each is a hash of that key, the user, the partition key and a counter, so the store recognises a repeat at any node and at any time. These ids must never change.
+/// Generates the missing ids of one request. With an `Idempotency-Key`, each is a hash of that key,
+/// the user, the partition key and a counter, so the store recognises a repeat at any node and at
+/// any time. These ids must never change.
 final class RequestIds {
     private static final String HEADER = "Idempotency-Key";
     private static final int KEY_CHARS_MAX = 255;
@@ -28,9 +30,15 @@ final class RequestIds {
 
     /// The draft of the IETF has the key in quotes, and most APIs do not.
     private static String unquote(String value) {
-        String key = value.length() > 1 && value.startsWith("\"") && value.endsWith("\"") ? value.substring(1, value.length() - 1) : value;
+        String key =
+                value.length() > 1 && value.startsWith("\"") && value.endsWith("\"")
+                        ? value.substring(1, value.length() - 1)
+                        : value;
         if (key.isEmpty() || key.length() > KEY_CHARS_MAX) {
-            throw Problem.invalid(HEADER, "has %d characters; expected 1 to %d, such as a UUID".formatted(key.length(), KEY_CHARS_MAX));
+            throw Problem.invalid(
+                    HEADER,
+                    "has %d characters; expected 1 to %d, such as a UUID"
+                            .formatted(key.length(), KEY_CHARS_MAX));
         }
         return key;
     }
@@ -53,7 +61,11 @@ final class RequestIds {
 
     /// {@return the error for a key that an earlier request has used}
     static Problem reused() {
-        return new Problem(422, Refusal.of(ErrorCode.EVENT_ID_CONFLICT,
-            "an earlier request with other content has used this Idempotency-Key, or one of the ids; nothing was written: use a new key for a new request", Map.of("field", HEADER)));
+        return new Problem(
+                422,
+                Refusal.of(
+                        ErrorCode.EVENT_ID_CONFLICT,
+                        "an earlier request with other content has used this Idempotency-Key, or one of the ids; nothing was written: use a new key for a new request",
+                        Map.of("field", HEADER)));
     }
 }

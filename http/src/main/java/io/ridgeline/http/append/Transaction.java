@@ -3,14 +3,14 @@ package io.ridgeline.http.append;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendAcrossResponse;
-import io.ridgeline.api.v1.AppendCondition;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
+import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.api.v1.PartitionPosition;
-import io.ridgeline.api.v1.StreamCondition;
 import io.ridgeline.api.v1.Tag;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.internal.Micros;
@@ -19,6 +19,7 @@ import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.Problem;
 import io.ridgeline.http.selection.Places;
 import io.ridgeline.http.selection.StreamAddress;
+import io.ridgeline.runtime.refusal.Refusal;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,14 +51,26 @@ final class Transaction {
             long ordinal = 0;
             for (Map.Entry<String, AppendResponse> part : parts.entrySet()) {
                 AppendResponse response = part.getValue();
-                response.getStreamsList().forEach(stream -> streams.add(new JsonFields()
-                    .put("stream", stream.getStream()).put("partitionKey", part.getKey())
-                    .put("firstVersion", stream.getFirstVersion()).put("lastVersion", stream.getLastVersion())));
-                ends.merge(response.getPosition().getPartition(), response.getPosition(), (one, other) -> one.getSequence() > other.getSequence() ? one : other);
+                response.getStreamsList()
+                        .forEach(stream ->
+                                streams.add(
+                                        new JsonFields()
+                                                .put("stream", stream.getStream())
+                                                .put("partitionKey", part.getKey())
+                                                .put("firstVersion", stream.getFirstVersion())
+                                                .put("lastVersion", stream.getLastVersion())));
+                ends.merge(
+                        response.getPosition().getPartition(),
+                        response.getPosition(),
+                        (one, other) -> one.getSequence() > other.getSequence() ? one : other);
                 ordinal = Math.max(ordinal, response.getLastOrdinal());
             }
-            return new JsonFields().put("streams", streams).put("events", eventIds).put("duplicate", isDuplicate())
-                .put("ordinal", Long.toString(ordinal)).put("position", places.text(List.copyOf(ends.values())));
+            return new JsonFields()
+                    .put("streams", streams)
+                    .put("events", eventIds)
+                    .put("duplicate", isDuplicate())
+                    .put("ordinal", Long.toString(ordinal))
+                    .put("position", places.text(List.copyOf(ends.values())));
         }
     }
 
@@ -75,17 +88,26 @@ final class Transaction {
     }
 
     AppendRequest.Builder part(String partitionKey) {
-        return parts.computeIfAbsent(partitionKey, key -> AppendRequest.newBuilder().setPartitionKey(key));
+        return parts.computeIfAbsent(
+                partitionKey, key -> AppendRequest.newBuilder().setPartitionKey(key));
     }
 
     void add(StreamAddress target, EventData event) {
-        NewEvent.Builder message = NewEvent.newBuilder()
-            .setId(PositionCodec.encode(event.id())).setStream(target.stream()).setType(event.type()).setContentType(event.contentType())
-            // The event returns copies.
-            .setData(com.google.protobuf.UnsafeByteOperations.unsafeWrap(event.data()))
-            .setMetadata(com.google.protobuf.UnsafeByteOperations.unsafeWrap(event.metadata()))
-            .setSchemaId(event.schemaId());
-        event.tags().forEach(tag -> message.addTags(Tag.newBuilder().setKey(tag.key()).setValue(tag.value())));
+        NewEvent.Builder message =
+                NewEvent.newBuilder()
+                        .setId(PositionCodec.encode(event.id()))
+                        .setStream(target.stream())
+                        .setType(event.type())
+                        .setContentType(event.contentType())
+                        // The event returns copies.
+                        .setData(com.google.protobuf.UnsafeByteOperations.unsafeWrap(event.data()))
+                        .setMetadata(
+                                com.google.protobuf.UnsafeByteOperations.unsafeWrap(
+                                        event.metadata()))
+                        .setSchemaId(event.schemaId());
+        event.tags()
+                .forEach(tag ->
+                        message.addTags(Tag.newBuilder().setKey(tag.key()).setValue(tag.value())));
         event.created().ifPresent(time -> message.setCreatedMicros(Micros.of(time)));
         part(target.partitionKey()).addEvents(message.build());
         eventIds.add(event.id());
@@ -93,24 +115,40 @@ final class Transaction {
 
     /// Sends the transaction to the store.
     Future<Result> commit() {
-        List<AppendRequest> requests = parts.values().stream().map(AppendRequest.Builder::build).toList();
+        List<AppendRequest> requests =
+                parts.values().stream().map(AppendRequest.Builder::build).toList();
         // While the store works, only its own copy counts towards the memory for appends.
         parts.clear();
         List<String> keys = requests.stream().map(AppendRequest::getPartitionKey).toList();
-        Future<List<AppendResponse>> responses = requests.size() == 1
-            ? exchange.call(EventStoreGrpc.getAppendMethod(), traced(requests.getFirst())).map(List::of)
-            : exchange.call(EventStoreGrpc.getAppendAcrossMethod(), AppendAcrossRequest.newBuilder().addAllParts(requests).build()).map(AppendAcrossResponse::getPartsList);
-        return responses.recover(failure -> Future.failedFuture(explain(Problem.of(failure), keys)))
-            .compose(list -> {
-                Map<String, AppendResponse> byKey = new LinkedHashMap<>();
-                for (int i = 0; i < list.size(); i++) {
-                    if (list.get(i).hasPosition()) {
-                        byKey.put(keys.get(i), list.get(i));
+        Future<List<AppendResponse>> responses =
+                requests.size() == 1
+                        ? exchange.call(
+                                        EventStoreGrpc.getAppendMethod(),
+                                        traced(requests.getFirst()))
+                                .map(List::of)
+                        : exchange.call(
+                                        EventStoreGrpc.getAppendAcrossMethod(),
+                                        AppendAcrossRequest.newBuilder()
+                                                .addAllParts(requests)
+                                                .build())
+                                .map(AppendAcrossResponse::getPartsList);
+        return responses
+                .recover(failure -> Future.failedFuture(explain(Problem.of(failure), keys)))
+                .compose(list -> {
+                    Map<String, AppendResponse> byKey = new LinkedHashMap<>();
+                    for (int i = 0; i < list.size(); i++) {
+                        if (list.get(i).hasPosition()) {
+                            byKey.put(keys.get(i), list.get(i));
+                        }
                     }
-                }
-                Result result = new Result(eventIds, byKey);
-                return result.isDuplicate() && keys.size() == 1 && !eventIds.isEmpty() && ids.hasDerived(keys.getFirst()) ? requireWholeRepeat(keys.getFirst()).map(result) : Future.succeededFuture(result);
-            });
+                    Result result = new Result(eventIds, byKey);
+                    return result.isDuplicate()
+                                    && keys.size() == 1
+                                    && !eventIds.isEmpty()
+                                    && ids.hasDerived(keys.getFirst())
+                            ? requireWholeRepeat(keys.getFirst()).map(result)
+                            : Future.succeededFuture(result);
+                });
     }
 
     private AppendRequest traced(AppendRequest request) {
@@ -123,21 +161,36 @@ final class Transaction {
         if (code == ErrorCode.VERSION_CONFLICT && Conditions.areInHeaders(exchange)) {
             return new Problem(412, problem.refusal());
         }
-        return code == ErrorCode.EVENT_ID_CONFLICT && keys.stream().anyMatch(ids::hasDerived) ? RequestIds.reused() : problem;
+        return code == ErrorCode.EVENT_ID_CONFLICT && keys.stream().anyMatch(ids::hasDerived)
+                ? RequestIds.reused()
+                : problem;
     }
 
-
-    /// The store also takes the first events of an earlier request for a repeat. That request was longer if the next id of the `Idempotency-Key` is taken. With several partition keys, the tag of the transaction differs instead.
+    /// The store also takes the first events of an earlier request for a repeat. That request was
+    /// longer if the next id of the `Idempotency-Key` is taken. With several partition keys, the
+    /// tag of the transaction differs instead.
     private Future<?> requireWholeRepeat(String partitionKey) {
-        GetEventRequest next = GetEventRequest.newBuilder().setId(PositionCodec.encode(ids.next(partitionKey))).setPartitionKey(partitionKey).setConsistency(Consistency.LINEARIZABLE).build();
-        return exchange.call(EventStoreGrpc.getGetEventMethod(), next).transform(found -> {
-            Problem problem = found.succeeded() ? RequestIds.reused() : Problem.of(found.cause());
-            return switch (problem.refusal().code()) {
-                case NOT_FOUND -> Future.succeededFuture();
-                case EVENT_ID_CONFLICT -> Future.failedFuture(problem);
-                default -> Future.failedFuture(new Problem(Refusal.of(ErrorCode.INDETERMINATE,
-                    "these events exist, but the node cannot check that they are all of this Idempotency-Key; repeat the request: " + problem.getMessage())));
-            };
-        });
+        GetEventRequest next =
+                GetEventRequest.newBuilder()
+                        .setId(PositionCodec.encode(ids.next(partitionKey)))
+                        .setPartitionKey(partitionKey)
+                        .setConsistency(Consistency.LINEARIZABLE)
+                        .build();
+        return exchange.call(EventStoreGrpc.getGetEventMethod(), next)
+                .transform(found -> {
+                    Problem problem =
+                            found.succeeded() ? RequestIds.reused() : Problem.of(found.cause());
+                    return switch (problem.refusal().code()) {
+                        case NOT_FOUND -> Future.succeededFuture();
+                        case EVENT_ID_CONFLICT -> Future.failedFuture(problem);
+                        default ->
+                                Future.failedFuture(
+                                        new Problem(
+                                                Refusal.of(
+                                                        ErrorCode.INDETERMINATE,
+                                                        "these events exist, but the node cannot check that they are all of this Idempotency-Key; repeat the request: "
+                                                                + problem.getMessage())));
+                    };
+                });
     }
 }

@@ -19,7 +19,8 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A request of a known user, with its way to the gRPC API. Confined to the event loop of the request, on which its futures complete.
+/// A request of a known user, with its way to the gRPC API. Confined to the event loop of the
+/// request, on which its futures complete.
 public final class Exchange {
     /// The user of a request.
     ///
@@ -43,7 +44,13 @@ public final class Exchange {
     private final Bodies bodies;
 
     /// @throws Problem if the query is not valid for the route
-    public Exchange(RoutingContext routing, Context context, Reply reply, Login login, Route.Match route, Bodies bodies) {
+    public Exchange(
+            RoutingContext routing,
+            Context context,
+            Reply reply,
+            Login login,
+            Route.Match route,
+            Bodies bodies) {
         this.routing = routing;
         this.context = context;
         this.reply = reply;
@@ -103,13 +110,15 @@ public final class Exchange {
 
     /// {@return a small body of JSON; an empty object if there is no body}
     public Future<JsonValue> jsonBody() {
-        return body(RequestBody.Limit.SMALL, bytes -> {
-            if (!bytes.isReadable()) {
-                return JsonValue.parse("body", "{}");
-            }
-            MediaTypes.require(request(), List.of(MediaTypes.JSON));
-            return JsonValue.parse("body", bytes.nioBuffer());
-        });
+        return body(
+                RequestBody.Limit.SMALL,
+                bytes -> {
+                    if (!bytes.isReadable()) {
+                        return JsonValue.parse("body", "{}");
+                    }
+                    MediaTypes.require(request(), List.of(MediaTypes.JSON));
+                    return JsonValue.parse("body", bytes.nioBuffer());
+                });
     }
 
     /// Runs an action when the response has ended, or the client has gone; at once if it has.
@@ -128,41 +137,48 @@ public final class Exchange {
     /// {@return the result of a call that has one response}
     public <Q, R> Future<R> call(MethodDescriptor<Q, R> method, Q request) {
         Promise<R> result = Promise.promise();
-        start(login.api().newCall(method, CallOptions.DEFAULT), request, new ClientCall.Listener<>() {
-            private @Nullable R response;
+        start(
+                login.api().newCall(method, CallOptions.DEFAULT),
+                request,
+                new ClientCall.Listener<>() {
+                    private @Nullable R response;
 
-            @Override
-            public void onMessage(R message) {
-                response = message;
-            }
-
-            @Override
-            public void onClose(Status status, Metadata trailers) {
-                R last = response;
-                execute(() -> {
-                    if (status.isOk()) {
-                        result.complete(last);
-                    } else {
-                        result.fail(Problem.of(status.asRuntimeException(trailers)));
+                    @Override
+                    public void onMessage(R message) {
+                        response = message;
                     }
-                });
-            }
-        }, RESPONSES_MAX);
+
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        R last = response;
+                        execute(() -> {
+                            if (status.isOk()) {
+                                result.complete(last);
+                            } else {
+                                result.fail(Problem.of(status.asRuntimeException(trailers)));
+                            }
+                        });
+                    }
+                },
+                RESPONSES_MAX);
         return result.future();
     }
 
     /// Sends the responses of a call as the body, as fast as the client takes them.
     ///
     /// @return completes when the body has ended; fails if the call does
-    public <Q, R> Future<Void> stream(MethodDescriptor<Q, R> method, Q request, StreamedResponse.Format<R> format) {
-        ClientCall<Q, R> call = login.api().newCall(method, CallOptions.DEFAULT.withExecutor(this::execute));
+    public <Q, R> Future<Void> stream(
+            MethodDescriptor<Q, R> method, Q request, StreamedResponse.Format<R> format) {
+        ClientCall<Q, R> call =
+                login.api().newCall(method, CallOptions.DEFAULT.withExecutor(this::execute));
         StreamedResponse<R> body = new StreamedResponse<>(call, reply, format);
         start(call, request, body, 1);
         onEnd(body::cancel);
         return body.done();
     }
 
-    private static <Q, R> void start(ClientCall<Q, R> call, Q request, ClientCall.Listener<R> listener, int responses) {
+    private static <Q, R> void start(
+            ClientCall<Q, R> call, Q request, ClientCall.Listener<R> listener, int responses) {
         call.start(listener, new Metadata());
         call.request(responses);
         call.sendMessage(request);

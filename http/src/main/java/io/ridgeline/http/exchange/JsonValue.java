@@ -8,6 +8,7 @@ import io.ridgeline.admin.json.JsonText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -15,9 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import java.nio.charset.CharacterCodingException;
-
-/// A valid JSON value from a request. It is taken apart only on demand and within limits, so no input needs much more memory than its text. A value of the wrong kind causes a [Problem].
+/// A valid JSON value from a request. It is taken apart only on demand and within limits, so no
+/// input needs much more memory than its text. A value of the wrong kind causes a [Problem].
 public final class JsonValue {
     private static final int ITEMS_MAX = 1_000;
 
@@ -126,7 +126,8 @@ public final class JsonValue {
                 throw value.invalid("is not a known field; there are " + String.join(", ", known));
             }
         });
-        return name -> Optional.ofNullable(entries.get(name)).filter(value -> !value.json.equals("null"));
+        return name ->
+                Optional.ofNullable(entries.get(name)).filter(value -> !value.json.equals("null"));
     }
 
     /// The fields of an object.
@@ -161,7 +162,11 @@ public final class JsonValue {
                 int from = (int) parser.currentTokenLocation().getCharOffset();
                 parser.skipChildren();
                 parser.finishToken();
-                JsonValue item = new JsonValue(itemPath, json.substring(from, (int) parser.currentLocation().getCharOffset()));
+                JsonValue item =
+                        new JsonValue(
+                                itemPath,
+                                json.substring(
+                                        from, (int) parser.currentLocation().getCharOffset()));
                 if (items.put(name, item) != null) {
                     throw item.invalid("appears twice");
                 } else if (items.size() > ITEMS_MAX) {

@@ -40,7 +40,8 @@ public final class MediaTypes {
         return type == null ? "" : type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
     }
 
-    /// {@return the type that a request prefers, by RFC 9110, section 12.5.1} Of those with the same weight, one that it names comes before those that only a wildcard matches.
+    /// {@return the type that a request prefers, by RFC 9110, section 12.5.1} Of those with the
+    /// same weight, one that it names comes before those that only a wildcard matches.
     ///
     /// @param offered the default comes first
     public static String choose(HttpServerRequest request, List<String> offered) {
@@ -51,19 +52,34 @@ public final class MediaTypes {
         Map<String, Double> weights = new HashMap<>();
         for (String range : accept.split(",", -1)) {
             Matcher weight = WEIGHT.matcher(range);
-            weights.put(withoutParameters(range), weight.find() ? Double.parseDouble(weight.group(1)) : 1);
+            weights.put(
+                    withoutParameters(range),
+                    weight.find() ? Double.parseDouble(weight.group(1)) : 1);
         }
         String best = null;
         double bestWeight = 0;
         for (String type : offered) {
-            double weight = weights.getOrDefault(type, weights.getOrDefault(type.substring(0, type.indexOf('/')) + "/*", weights.getOrDefault("*/*", 0.0)));
-            if (weight > bestWeight || (weight == bestWeight && best != null && weights.containsKey(type) && !weights.containsKey(best))) {
+            double weight =
+                    weights.getOrDefault(
+                            type,
+                            weights.getOrDefault(
+                                    type.substring(0, type.indexOf('/')) + "/*",
+                                    weights.getOrDefault("*/*", 0.0)));
+            if (weight > bestWeight
+                    || (weight == bestWeight
+                            && best != null
+                            && weights.containsKey(type)
+                            && !weights.containsKey(best))) {
                 best = type;
                 bestWeight = weight;
             }
         }
         if (best == null) {
-            throw new Problem(406, Refusal.invalid("Accept", "is '%s'; there are %s".formatted(accept, String.join(", ", offered))));
+            throw new Problem(
+                    406,
+                    Refusal.invalid(
+                            "Accept",
+                            "is '%s'; there are %s".formatted(accept, String.join(", ", offered))));
         }
         return best;
     }
@@ -74,8 +90,14 @@ public final class MediaTypes {
     public static String require(HttpServerRequest request, List<String> accepted) {
         String type = withoutParameters(request.getHeader(HttpHeaders.CONTENT_TYPE));
         if (!accepted.contains(type)) {
-            throw new Problem(415, Refusal.invalid("Content-Type", "is %s; expected %s (curl: use --json instead of --data)"
-                .formatted(type.isEmpty() ? "missing" : "'" + type + "'", String.join(", ", accepted))));
+            throw new Problem(
+                    415,
+                    Refusal.invalid(
+                            "Content-Type",
+                            "is %s; expected %s (curl: use --json instead of --data)"
+                                    .formatted(
+                                            type.isEmpty() ? "missing" : "'" + type + "'",
+                                            String.join(", ", accepted))));
         }
         return type;
     }

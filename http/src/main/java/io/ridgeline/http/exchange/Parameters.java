@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 public final class Parameters {
     private final Map<String, List<String>> values = new HashMap<>();
 
-    /// Refuses unknown parameters, since a misspelt condition or filter would otherwise have no effect.
+    /// Refuses unknown parameters, since a misspelt condition or filter would otherwise have no
+    /// effect.
     ///
     /// @param query the part of the URL after `?`
     public Parameters(@Nullable String query, List<String> known) {
@@ -23,12 +24,18 @@ public final class Parameters {
             String[] parts = pair.split("=", 2);
             String name = PercentEncoding.decode(parts[0], "query");
             if (!known.contains(name)) {
-                throw Problem.invalid(name, "is not a parameter of this request; " + (known.isEmpty() ? "it has none" : "there are " + String.join(", ", known)));
+                throw Problem.invalid(
+                        name,
+                        "is not a parameter of this request; "
+                                + (known.isEmpty()
+                                        ? "it has none"
+                                        : "there are " + String.join(", ", known)));
             }
             if (parts.length == 1 || parts[1].isEmpty()) {
                 throw Problem.invalid(name, "has no value; give one, or leave the parameter out");
             }
-            values.computeIfAbsent(name, _ -> new ArrayList<>()).add(PercentEncoding.decode(parts[1], name));
+            values.computeIfAbsent(name, _ -> new ArrayList<>())
+                    .add(PercentEncoding.decode(parts[1], name));
         }
     }
 
@@ -60,7 +67,8 @@ public final class Parameters {
     public boolean isChosen(String name, String byDefault, String other) {
         String value = text(name).orElse(byDefault);
         if (!value.equals(byDefault) && !value.equals(other)) {
-            throw Problem.invalid(name, "is '%s'; expected %s or %s".formatted(value, byDefault, other));
+            throw Problem.invalid(
+                    name, "is '%s'; expected %s or %s".formatted(value, byDefault, other));
         }
         return value.equals(other);
     }
@@ -94,7 +102,8 @@ public final class Parameters {
         } catch (NumberFormatException _) {
             // Reported below.
         }
-        throw Problem.invalid(field, "is '%s'; expected a whole number from 0 to %d".formatted(text, max));
+        throw Problem.invalid(
+                field, "is '%s'; expected a whole number from 0 to %d".formatted(text, max));
     }
 
     /// {@return whether a text consists of decimal digits}

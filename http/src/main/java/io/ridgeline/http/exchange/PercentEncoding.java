@@ -9,7 +9,8 @@ import java.util.HexFormat;
 public final class PercentEncoding {
     private PercentEncoding() {}
 
-    /// {@return the decoded text} Never replaces a malformed part, since the result could be the name of another stream.
+    /// {@return the decoded text} Never replaces a malformed part, since the result could be the
+    /// name of another stream.
     ///
     /// @param raw a part of a URL or a header, with one character for each byte
     /// @param field its name, for errors
@@ -20,7 +21,9 @@ public final class PercentEncoding {
             char next = raw.charAt(at++);
             if (next != '%') {
                 bytes.put((byte) next);
-            } else if (at + 2 <= raw.length() && HexFormat.isHexDigit(raw.charAt(at)) && HexFormat.isHexDigit(raw.charAt(at + 1))) {
+            } else if (at + 2 <= raw.length()
+                    && HexFormat.isHexDigit(raw.charAt(at))
+                    && HexFormat.isHexDigit(raw.charAt(at + 1))) {
                 bytes.put((byte) HexFormat.fromHexDigits(raw, at, at + 2));
                 at += 2;
             } else {

@@ -39,7 +39,8 @@ public final class Problem extends RuntimeException {
             case io.grpc.StatusRuntimeException _ -> new Problem(Refusal.from(failure));
             default -> {
                 LOG.error("internal error in the HTTP API", failure);
-                yield new Problem(Refusal.of(ErrorCode.INTERNAL, "internal error; see the log of this node"));
+                yield new Problem(
+                        Refusal.of(ErrorCode.INTERNAL, "internal error; see the log of this node"));
             }
         };
     }
@@ -51,14 +52,32 @@ public final class Problem extends RuntimeException {
             case UNAUTHENTICATED -> 401;
             case PERMISSION_DENIED -> 403;
             case NOT_FOUND, UNKNOWN_METHOD -> 404;
-            case VERSION_CONFLICT, QUERY_CONFLICT, EVENT_ID_CONFLICT, CONDITION_TOO_WIDE, POSITION_INVALID, HISTORY_MISMATCH,
-                 UPGRADE_REQUIRED, WRONG_CLUSTER, COMMAND_REFUSED, GROUP_BLOCKED, SCHEMA_INCOMPATIBLE, WOULD_LOSE_REDUNDANCY, ASSIGNMENT_LOST -> 409;
+            case VERSION_CONFLICT,
+                    QUERY_CONFLICT,
+                    EVENT_ID_CONFLICT,
+                    CONDITION_TOO_WIDE,
+                    POSITION_INVALID,
+                    HISTORY_MISMATCH,
+                    UPGRADE_REQUIRED,
+                    WRONG_CLUSTER,
+                    COMMAND_REFUSED,
+                    GROUP_BLOCKED,
+                    SCHEMA_INCOMPATIBLE,
+                    WOULD_LOSE_REDUNDANCY,
+                    ASSIGNMENT_LOST ->
+                    409;
             case STREAM_DELETED -> 410;
             case TOO_LARGE -> 413;
             case SCHEMA_MISMATCH -> 422;
             case OVERLOADED -> 429;
             case INTERNAL, DAMAGED, ERROR_CODE_UNSPECIFIED, UNRECOGNIZED -> 500;
-            case NOT_COORDINATOR, NOT_REPLICA, NOT_READY, LOCKED, QUORUM_UNAVAILABLE, CIRCUIT_OPEN -> 503;
+            case NOT_COORDINATOR,
+                    NOT_REPLICA,
+                    NOT_READY,
+                    LOCKED,
+                    QUORUM_UNAVAILABLE,
+                    CIRCUIT_OPEN ->
+                    503;
             case TIMEOUT, INDETERMINATE -> 504;
             case STORAGE_FULL -> 507;
         };

@@ -9,16 +9,16 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
-import java.nio.charset.StandardCharsets;
-
 import io.vertx.core.net.impl.ConnectionBase;
+import java.nio.charset.StandardCharsets;
 
 /// Sends the response to one request. Confined to the event loop of that request.
 public final class Reply {
     /// Tells an `EventSource` to reconnect after a second.
     public static final String RECONNECT = "retry: 1000\n\n";
 
-    /// The time for which a client may go on sending a body that was refused. Closing at once could destroy the response before the client has read it.
+    /// The time for which a client may go on sending a body that was refused. Closing at once could
+    /// destroy the response before the client has read it.
     private static final long LINGER_MILLIS = 2_000;
 
     private final HttpServerRequest request;
@@ -46,7 +46,8 @@ public final class Reply {
     public Reply type(String mediaType) {
         isEventStream = mediaType.equals(MediaTypes.EVENT_STREAM);
         // Keeps nginx from holding events back.
-        return (isEventStream ? header("X-Accel-Buffering", "no") : this).header(HttpHeaders.CONTENT_TYPE, mediaType);
+        return (isEventStream ? header("X-Accel-Buffering", "no") : this)
+                .header(HttpHeaders.CONTENT_TYPE, mediaType);
     }
 
     /// Sends a whole response with an object.
@@ -89,11 +90,14 @@ public final class Reply {
             if (request.version() != HttpVersion.HTTP_2) {
                 header(HttpHeaders.CONNECTION, "close");
             }
-            context.owner().setTimer(LINGER_MILLIS, _ -> {
-                if (!request.isEnded()) {
-                    abort();
-                }
-            });
+            context.owner()
+                    .setTimer(
+                            LINGER_MILLIS,
+                            _ -> {
+                                if (!request.isEnded()) {
+                                    abort();
+                                }
+                            });
         }
         request.resume();
         limit(part, response.end(Buffer.buffer(part)));
@@ -101,10 +105,14 @@ public final class Reply {
 
     private boolean hasUnreadBody() {
         String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
-        return !request.isEnded() && (length == null ? request.headers().contains(HttpHeaders.TRANSFER_ENCODING) : !length.equals("0"));
+        return !request.isEnded()
+                && (length == null
+                        ? request.headers().contains(HttpHeaders.TRANSFER_ENCODING)
+                        : !length.equals("0"));
     }
 
-    /// Sends an error. If the body has begun, the error follows it, and the response is then broken off, so that no client takes it for complete.
+    /// Sends an error. If the body has begun, the error follows it, and the response is then broken
+    /// off, so that no client takes it for complete.
     public void fail(Throwable failure) {
         Problem problem = Problem.of(failure);
         if (!isOpen()) {
@@ -113,7 +121,12 @@ public final class Reply {
         // An EventSource gives up for good after any status but 200.
         if (response.headWritten() || (isEventStream && problem.isTemporary())) {
             String json = problem.json();
-            write(utf8(isEventStream ? RECONNECT + "event: problem\ndata: " + json + "\n\n" : json + "\n")).onComplete(_ -> abort());
+            write(
+                            utf8(
+                                    isEventStream
+                                            ? RECONNECT + "event: problem\ndata: " + json + "\n\n"
+                                            : json + "\n"))
+                    .onComplete(_ -> abort());
             isOver = true;
             return;
         }
@@ -129,7 +142,9 @@ public final class Reply {
     /// Breaks the response off, and drops the bytes that the client has not taken.
     void abort() {
         isOver = true;
-        if (request.version() == HttpVersion.HTTP_2 && !response.ended() && !response.writeQueueFull()) {
+        if (request.version() == HttpVersion.HTTP_2
+                && !response.ended()
+                && !response.writeQueueFull()) {
             response.reset(io.netty.handler.codec.http2.Http2Error.INTERNAL_ERROR.code());
         } else {
             // Vert.x would first wait for the client to take everything.
@@ -137,13 +152,16 @@ public final class Reply {
         }
     }
 
-    private boolean isOpen() {
+    boolean hasBegun() { return response.headWritten(); }
+
+private boolean isOpen() {
         return !isOver && !response.closed();
     }
 
     private Future<Void> limit(byte[] part, Future<Void> written) {
         if (!written.isComplete()) {
-            TransferLimiter.Transfer transfer = limiter.begin(_ -> context.runOnContext(_ -> abort()));
+            TransferLimiter.Transfer transfer =
+                    limiter.begin(_ -> context.runOnContext(_ -> abort()));
             transfer.add(part.length);
             written.onComplete(_ -> transfer.release());
         }

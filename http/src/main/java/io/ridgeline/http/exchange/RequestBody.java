@@ -14,7 +14,8 @@ import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.util.Map;
 
-/// Receives the body of a request into direct memory, and has it parsed. Confined to the event loop of its request.
+/// Receives the body of a request into direct memory, and has it parsed. Confined to the event loop
+/// of its request.
 public final class RequestBody {
     /// Larger bodies would delay the other connections of the event loop.
     private static final int PARSED_INLINE_BYTES_MAX = 32 << 10;
@@ -45,36 +46,54 @@ public final class RequestBody {
         transfer = limiter.begin(problem -> exchange.execute(() -> received.tryFail(problem)));
     }
 
-    /// @param largeBodies a single thread, since a parser needs several times the size of a body on the heap
-    static <T> Future<T> read(Exchange exchange, TransferLimiter limiter, WorkerExecutor largeBodies, Limit limit, Parser<T> parser) {
+    /// @param largeBodies a single thread, since a parser needs several times the size of a body on
+    ///   the heap
+    static <T> Future<T> read(
+            Exchange exchange,
+            TransferLimiter limiter,
+            WorkerExecutor largeBodies,
+            Limit limit,
+            Parser<T> parser) {
         HttpServerRequest request = exchange.request();
         String encoding = request.getHeader(HttpHeaders.CONTENT_ENCODING);
         if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
-            throw new Problem(415, Refusal.invalid("Content-Encoding", "is '" + encoding + "'; send the body uncompressed"));
+            throw new Problem(
+                    415,
+                    Refusal.invalid(
+                            "Content-Encoding",
+                            "is '" + encoding + "'; send the body uncompressed"));
         }
         String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
-        if (length != null && Parameters.wholeNumber("Content-Length", length, Long.MAX_VALUE) > limit.bytes()) {
+        if (length != null
+                && Parameters.wholeNumber("Content-Length", length, Long.MAX_VALUE)
+                        > limit.bytes()) {
             throw tooLarge(limit);
         }
         RequestBody body = new RequestBody(exchange, limiter, limit);
-        Runnable cutOff = () -> {
-            if (!body.received.future().isComplete()) {
-                body.received.fail(Problem.invalid("body", "is cut off; nothing was written"));
-            }
-        };
+        Runnable cutOff =
+                () -> {
+                    if (!body.received.future().isComplete()) {
+                        body.received.fail(
+                                Problem.invalid("body", "is cut off; nothing was written"));
+                    }
+                };
         exchange.onEnd(cutOff);
-        request.handler(body::add).exceptionHandler(_ -> cutOff.run()).endHandler(_ -> {
-            body.transfer.onComplete();
-            body.received.tryComplete(body.bytes);
-        });
+        request.handler(body::add)
+                .exceptionHandler(_ -> cutOff.run())
+                .endHandler(_ -> {
+                    body.transfer.onComplete();
+                    body.received.tryComplete(body.bytes);
+                });
         if ("100-continue".equalsIgnoreCase(request.getHeader(HttpHeaders.EXPECT))) {
             exchange.response().writeContinue();
         }
         request.resume();
-        return body.received.future()
-                .compose(bytes -> bytes.readableBytes() > PARSED_INLINE_BYTES_MAX
-                        ? largeBodies.executeBlocking(() -> parser.parse(bytes), false)
-                        : parse(parser, bytes))
+        return body.received
+                .future()
+                .compose(bytes ->
+                        bytes.readableBytes() > PARSED_INLINE_BYTES_MAX
+                                ? largeBodies.executeBlocking(() -> parser.parse(bytes), false)
+                                : parse(parser, bytes))
                 .andThen(_ -> {
                     body.bytes.release();
                     body.transfer.release();
@@ -104,7 +123,11 @@ public final class RequestBody {
     }
 
     private static Problem tooLarge(Limit limit) {
-        return new Problem(Refusal.of(ErrorCode.TOO_LARGE, "body: more than %d bytes, the limit %s".formatted(limit.bytes(), limit.origin()),
-            Map.of("field", "body", "max", Integer.toString(limit.bytes()))));
+        return new Problem(
+                Refusal.of(
+                        ErrorCode.TOO_LARGE,
+                        "body: more than %d bytes, the limit %s"
+                                .formatted(limit.bytes(), limit.origin()),
+                        Map.of("field", "body", "max", Integer.toString(limit.bytes()))));
     }
 }

@@ -13,7 +13,11 @@ import java.util.function.Function;
 /// @param path the path, with variables in braces
 /// @param parameters the names of its query parameters
 /// @param handler sends the response, or else fails or throws
-public record Route(HttpMethod method, String path, List<String> parameters, Function<Exchange, Future<?>> handler) {
+public record Route(
+        HttpMethod method,
+        String path,
+        List<String> parameters,
+        Function<Exchange, Future<?>> handler) {
     /// A route with the decoded variables of a path.
     public record Match(Route route, Map<String, String> variables) {}
 
@@ -36,7 +40,9 @@ public record Route(HttpMethod method, String path, List<String> parameters, Fun
                 String name = own[i].substring(1, own[i].length() - 1);
                 String value = PercentEncoding.decode(segments[i], name);
                 // Clients remove the segments . and .. from a URL, even if they are encoded.
-                variables.put(name, value.equals("$.") || value.equals("$..") ? value.substring(1) : value);
+                variables.put(
+                        name,
+                        value.equals("$.") || value.equals("$..") ? value.substring(1) : value);
             }
         }
         return Optional.of(new Match(this, variables));

@@ -13,7 +13,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
-/// Turns the responses of a call into a body. It asks for the next one only when the socket has taken the last, so a slow client slows down its call, and nothing else.
+/// Turns the responses of a call into a body. It asks for the next one only when the socket has
+/// taken the last, so a slow client slows down its call, and nothing else.
 public final class StreamedResponse<R> extends ClientCall.Listener<R> {
     /// A read is held back up to this size, so that an early error still has its own status.
     private static final int HELD_BYTES_MAX = 16 << 10;
@@ -100,7 +101,7 @@ public final class StreamedResponse<R> extends ClientCall.Listener<R> {
             return;
         }
         RuntimeException failure = status.asRuntimeException(trailers);
-        if (Refusal.isRefusal(failure)) {
+        if (Refusal.isRefusal(failure) || !reply.hasBegun()) {
             done.fail(failure);
         } else {
             // The node has reset the call, and needs its memory.

@@ -10,7 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Limits the bodies that are in transit in one direction: they count towards a share of the node's memory, and must not take too long. If memory is short, those that have stalled are ended early. Thread-safe.
+/// Limits the bodies that are in transit in one direction: they count towards a share of the node's
+/// memory, and must not take too long. If memory is short, those that have stalled are ended early.
+/// Thread-safe.
 public final class TransferLimiter {
     private static final long STALLED_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -45,7 +47,8 @@ public final class TransferLimiter {
             progressNanos = System.nanoTime();
             bytes += more;
             memory.take(more);
-            return memory.usedBytes() <= (bytes > SMALL_BYTES ? memory.limitBytes() / 4 * 3 : memory.limitBytes());
+            return memory.usedBytes()
+                    <= (bytes > SMALL_BYTES ? memory.limitBytes() / 4 * 3 : memory.limitBytes());
         }
 
         /// Ends the limits on time, but keeps the memory.
@@ -73,8 +76,14 @@ public final class TransferLimiter {
         boolean memoryIsShort = memory.usedBytes() > memory.limitBytes() / 2;
         for (Transfer transfer : transfers) {
             if (now - transfer.startedNanos > timeout.toNanos()) {
-                transfer.abort.accept(new Problem(408, Refusal.of(ErrorCode.TIMEOUT,
-                    "the body did not arrive completely within ridgeline.timings.request-timeout, " + timeout + "; nothing was written")));
+                transfer.abort.accept(
+                        new Problem(
+                                408,
+                                Refusal.of(
+                                        ErrorCode.TIMEOUT,
+                                        "the body did not arrive completely within ridgeline.timings.request-timeout, "
+                                                + timeout
+                                                + "; nothing was written")));
             } else if (memoryIsShort && now - transfer.progressNanos > STALLED_AFTER_NANOS) {
                 transfer.abort.accept(new Problem(RequestLimiter.overloaded()));
             }

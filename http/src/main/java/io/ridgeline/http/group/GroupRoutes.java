@@ -48,28 +48,60 @@ public final class GroupRoutes {
     /// {@return the routes}
     public List<Route> routes() {
         return List.of(
-            new Route(HttpMethod.PUT, "/v1/groups/{group}", List.of(), GroupRoutes::create),
-            new Route(HttpMethod.POST, "/v1/groups/{group}/members", List.of(), this::join),
-            new Route(HttpMethod.POST, MEMBER + "/fetch", List.of("waitSeconds"), this::fetch),
-            new Route(HttpMethod.POST, MEMBER + "/ack", List.of(), this::acknowledge),
-            new Route(HttpMethod.DELETE, MEMBER, List.of(), exchange -> members.with(exchange, Member::leave).onSuccess(_ -> exchange.reply().send(204))));
+                new Route(HttpMethod.PUT, "/v1/groups/{group}", List.of(), GroupRoutes::create),
+                new Route(HttpMethod.POST, "/v1/groups/{group}/members", List.of(), this::join),
+                new Route(HttpMethod.POST, MEMBER + "/fetch", List.of("waitSeconds"), this::fetch),
+                new Route(HttpMethod.POST, MEMBER + "/ack", List.of(), this::acknowledge),
+                new Route(
+                        HttpMethod.DELETE,
+                        MEMBER,
+                        List.of(),
+                        exchange ->
+                                members.with(exchange, Member::leave)
+                                        .onSuccess(_ -> exchange.reply().send(204))));
     }
 
     private static Future<?> create(Exchange exchange) {
         String group = exchange.variable("group");
         return exchange.jsonBody()
-            .compose(body -> exchange.call(ConsumerGroupsGrpc.getCreateGroupMethod(), definition(body).setGroup(group).build()))
-            .onSuccess(change -> exchange.reply().send(200, new JsonFields().put("group", group).put("changed", change.getChanged())));
+                .compose(body ->
+                        exchange.call(
+                                ConsumerGroupsGrpc.getCreateGroupMethod(),
+                                definition(body).setGroup(group).build()))
+                .onSuccess(change ->
+                        exchange.reply()
+                                .send(
+                                        200,
+                                        new JsonFields()
+                                                .put("group", group)
+                                                .put("changed", change.getChanged())));
     }
 
     private static CreateGroupRequest.Builder definition(JsonValue body) {
-        JsonValue.Fields fields = body.fields("mode", "stream", "partitionKey", "filter", "from", "after", "attempts", "backoffMillis", "maxParked");
+        JsonValue.Fields fields =
+                body.fields(
+                        "mode",
+                        "stream",
+                        "partitionKey",
+                        "filter",
+                        "from",
+                        "after",
+                        "attempts",
+                        "backoffMillis",
+                        "maxParked");
         GroupDefinition.Builder definition = GroupDefinition.newBuilder();
-        fields.get("mode").ifPresent(mode -> definition.setMode(switch (mode.text()) {
-            case "exclusive" -> GroupMode.GROUP_MODE_EXCLUSIVE;
-            case "shared" -> GroupMode.GROUP_MODE_SHARED;
-            default -> throw mode.invalid("is " + mode.json() + "; expected exclusive or shared");
-        }));
+        fields.get("mode")
+                .ifPresent(mode ->
+                        definition.setMode(
+                                switch (mode.text()) {
+                                    case "exclusive" -> GroupMode.GROUP_MODE_EXCLUSIVE;
+                                    case "shared" -> GroupMode.GROUP_MODE_SHARED;
+                                    default ->
+                                            throw mode.invalid(
+                                                    "is "
+                                                            + mode.json()
+                                                            + "; expected exclusive or shared");
+                                }));
         fields.text("stream").ifPresent(definition::setStream);
         fields.text("partitionKey").ifPresent(definition::setPartitionKey);
         fields.get("filter").map(Filters::of).ifPresent(definition::setFilter);
@@ -77,7 +109,10 @@ public final class GroupRoutes {
         fields.number("attempts", 1, Integer.MAX_VALUE).ifPresent(retries::setAttempts);
         fields.number("backoffMillis", 1, Integer.MAX_VALUE).ifPresent(retries::setBackoffMillis);
         fields.number("maxParked", 1, Integer.MAX_VALUE).ifPresent(retries::setParkedMax);
-        return CreateGroupRequest.newBuilder().setDefinition(definition).setRetries(retries).setStart(start(fields));
+        return CreateGroupRequest.newBuilder()
+                .setDefinition(definition)
+                .setRetries(retries)
+                .setStart(start(fields));
     }
 
     private static GroupStart.Builder start(JsonValue.Fields fields) {
@@ -88,40 +123,67 @@ public final class GroupRoutes {
         }
         String from = fields.text("from").orElse("start");
         return switch (from) {
-            case "start" -> after.map(text -> start.setOrder(Places.checkpoint("after", text))).orElse(start);
+            case "start" ->
+                    after.map(text -> start.setOrder(Places.checkpoint("after", text)))
+                            .orElse(start);
             case "end" -> start.setEnd(true);
             default -> start.setOrder(Places.time("from", from));
         };
     }
 
     private Future<?> join(Exchange exchange) {
-        return exchange.jsonBody().compose(body -> {
-            JsonValue.Fields fields = body.fields("name", "batchEvents", "timeoutSeconds");
-            ConsumeRequest.Join.Builder join = ConsumeRequest.Join.newBuilder();
-            fields.text("name").ifPresent(join::setMember);
-            fields.number("batchEvents", 1, Integer.MAX_VALUE).ifPresent(join::setBatchEvents);
-            int timeout = fields.number("timeoutSeconds", 1, TIMEOUT_SECONDS_MAX).orElse(TIMEOUT_SECONDS);
-            return members.join(exchange, join, Duration.ofSeconds(timeout))
-                .onSuccess(id -> exchange.reply()
-                    // Relative, so that it also works below the path of a reverse proxy.
-                    .header(HttpHeaders.LOCATION, "members/" + id)
-                    .send(201, new JsonFields().put("member", id).put("timeoutSeconds", timeout)));
-        });
+        return exchange.jsonBody()
+                .compose(body -> {
+                    JsonValue.Fields fields = body.fields("name", "batchEvents", "timeoutSeconds");
+                    ConsumeRequest.Join.Builder join = ConsumeRequest.Join.newBuilder();
+                    fields.text("name").ifPresent(join::setMember);
+                    fields.number("batchEvents", 1, Integer.MAX_VALUE)
+                            .ifPresent(join::setBatchEvents);
+                    int timeout =
+                            fields.number("timeoutSeconds", 1, TIMEOUT_SECONDS_MAX)
+                                    .orElse(TIMEOUT_SECONDS);
+                    return members.join(exchange, join, Duration.ofSeconds(timeout))
+                            .onSuccess(id ->
+                                    exchange.reply()
+                                            // Relative, so that it also works below the path of a
+                                            // reverse proxy.
+                                            .header(HttpHeaders.LOCATION, "members/" + id)
+                                            .send(
+                                                    201,
+                                                    new JsonFields()
+                                                            .put("member", id)
+                                                            .put("timeoutSeconds", timeout)));
+                });
     }
 
     private Future<?> fetch(Exchange exchange) {
-        long waitMillis = TimeUnit.SECONDS.toMillis(exchange.parameters().number("waitSeconds", WAIT_SECONDS_MAX).orElse(WAIT_SECONDS));
+        long waitMillis =
+                TimeUnit.SECONDS.toMillis(
+                        exchange.parameters()
+                                .number("waitSeconds", WAIT_SECONDS_MAX)
+                                .orElse(WAIT_SECONDS));
         Promise<Optional<ConsumeResponse.Batch>> batch = Promise.promise();
         // A client that has gone must not keep its member alive.
-        exchange.onEnd(() -> members.with(exchange, _ -> Future.succeededFuture(batch.tryComplete(Optional.empty()))));
-        return members.with(exchange, member -> {
-                Vertx vertx = member.context().owner();
-                member.fetch(batch);
-                long timer = vertx.setTimer(Math.max(1, waitMillis), _ -> batch.tryComplete(Optional.empty()));
-                return batch.future().andThen(_ -> vertx.cancelTimer(timer));
-            })
-            .map(found -> found.map(GroupRoutes::json))
-            .onSuccess(json -> json.ifPresentOrElse(body -> exchange.reply().type(MediaTypes.JSON).send(200, body), () -> exchange.reply().send(204)));
+        exchange.onEnd(() ->
+                members.with(
+                        exchange,
+                        _ -> Future.succeededFuture(batch.tryComplete(Optional.empty()))));
+        return members.with(
+                        exchange,
+                        member -> {
+                            Vertx vertx = member.context().owner();
+                            member.fetch(batch);
+                            long timer =
+                                    vertx.setTimer(
+                                            Math.max(1, waitMillis),
+                                            _ -> batch.tryComplete(Optional.empty()));
+                            return batch.future().andThen(_ -> vertx.cancelTimer(timer));
+                        })
+                .map(found -> found.map(GroupRoutes::json))
+                .onSuccess(json ->
+                        json.ifPresentOrElse(
+                                body -> exchange.reply().type(MediaTypes.JSON).send(200, body),
+                                () -> exchange.reply().send(204)));
     }
 
     private static byte[] json(ConsumeResponse.Batch batch) {
@@ -131,7 +193,8 @@ public final class GroupRoutes {
             json.writeNumberField("generation", batch.getGeneration());
             json.writeNumberField("attempt", batch.getAttempt());
             if (batch.getReplayUntilOrdinal() >= 0) {
-                json.writeStringField("replayUntilOrdinal", Long.toString(batch.getReplayUntilOrdinal()));
+                json.writeStringField(
+                        "replayUntilOrdinal", Long.toString(batch.getReplayUntilOrdinal()));
             }
             json.writeArrayFieldStart("events");
             for (RecordedEvent event : batch.getEventsList()) {
@@ -144,15 +207,24 @@ public final class GroupRoutes {
     }
 
     private Future<?> acknowledge(Exchange exchange) {
-        return exchange.jsonBody().compose(body -> {
-            JsonValue.Fields fields = body.fields("batch", "handled", "error");
-            long batch = fields.get("batch").orElseThrow(() -> Problem.invalid("batch", "is missing; give that of the fetch")).number(0, Long.MAX_VALUE);
-            Optional<Integer> handled = fields.number("handled", 0, Integer.MAX_VALUE - 1);
-            Optional<String> error = fields.text("error");
-            return members.with(exchange, member -> {
-                member.acknowledge(batch, handled, error);
-                return Future.succeededFuture();
-            });
-        }).onSuccess(_ -> exchange.reply().send(204));
+        return exchange.jsonBody()
+                .compose(body -> {
+                    JsonValue.Fields fields = body.fields("batch", "handled", "error");
+                    long batch =
+                            fields.get("batch")
+                                    .orElseThrow(() ->
+                                            Problem.invalid(
+                                                    "batch", "is missing; give that of the fetch"))
+                                    .number(0, Long.MAX_VALUE);
+                    Optional<Integer> handled = fields.number("handled", 0, Integer.MAX_VALUE - 1);
+                    Optional<String> error = fields.text("error");
+                    return members.with(
+                            exchange,
+                            member -> {
+                                member.acknowledge(batch, handled, error);
+                                return Future.succeededFuture();
+                            });
+                })
+                .onSuccess(_ -> exchange.reply().send(204));
     }
 }

@@ -20,7 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A member of a group, on behalf of an HTTP client: it keeps a `Consume` call alive between requests. Confined to the event loop on which it has joined.
+/// A member of a group, on behalf of an HTTP client: it keeps a `Consume` call alive between
+/// requests. Confined to the event loop on which it has joined.
 final class Member extends ClientCall.Listener<ConsumeResponse> {
     private static final long HEARTBEAT_MILLIS = 1_000;
 
@@ -55,7 +56,13 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
         user = exchange.login().user();
         context = exchange.context();
         timeoutNanos = timeout.toNanos();
-        call = exchange.login().api().newCall(ConsumerGroupsGrpc.getConsumeMethod(), CallOptions.DEFAULT.withExecutor(task -> context.runOnContext(_ -> task.run())));
+        call =
+                exchange.login()
+                        .api()
+                        .newCall(
+                                ConsumerGroupsGrpc.getConsumeMethod(),
+                                CallOptions.DEFAULT.withExecutor(
+                                        task -> context.runOnContext(_ -> task.run())));
     }
 
     /// Any thread may ask.
@@ -80,14 +87,17 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
     }
 
     private void beat() {
-        if (waiting == null && joined.future().isComplete() && System.nanoTime() - heardAtNanos > timeoutNanos) {
+        if (waiting == null
+                && joined.future().isComplete()
+                && System.nanoTime() - heardAtNanos > timeoutNanos) {
             var _ = leave();
         } else if (!isLeaving) {
             call.sendMessage(ConsumeRequest.getDefaultInstance());
         }
     }
 
-    /// Completes a promise with the next batch. The caller may complete it earlier, to stop waiting.
+    /// Completes a promise with the next batch. The caller may complete it earlier, to stop
+    /// waiting.
     void fetch(Promise<Optional<ConsumeResponse.Batch>> result) {
         onRequest();
         if (fetched != null) {
@@ -98,10 +108,11 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
             waiting.tryComplete(Optional.empty());
         }
         waiting = result;
-        result.future().onComplete(_ -> {
-            waiting = null;
-            heardAtNanos = System.nanoTime();
-        });
+        result.future()
+                .onComplete(_ -> {
+                    waiting = null;
+                    heardAtNanos = System.nanoTime();
+                });
         deliver();
     }
 
@@ -132,11 +143,22 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
             if (id == lastAcknowledged) {
                 return;
             }
-            throw new Problem(Refusal.of(ErrorCode.COMMAND_REFUSED, "batch " + id + " is not the one that was fetched last; fetch again, and handle the events of that batch", Map.of("group", group)));
+            throw new Problem(
+                    Refusal.of(
+                            ErrorCode.COMMAND_REFUSED,
+                            "batch "
+                                    + id
+                                    + " is not the one that was fetched last; fetch again, and handle the events of that batch",
+                            Map.of("group", group)));
         }
         int count = handled.orElse(batch.events());
         if (count + (error.isPresent() ? 1 : 0) > batch.events()) {
-            throw Problem.invalid("handled", "the batch has %d events; give the number of those that were handled%s".formatted(batch.events(), error.isPresent() ? " before the one that has failed" : ""));
+            throw Problem.invalid(
+                    "handled",
+                    "the batch has %d events; give the number of those that were handled%s"
+                            .formatted(
+                                    batch.events(),
+                                    error.isPresent() ? " before the one that has failed" : ""));
         }
         ConsumeRequest.Ack.Builder ack = ConsumeRequest.Ack.newBuilder().setHandled(count);
         error.ifPresent(ack::setError);
@@ -146,7 +168,10 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
 
     private void answer(Fetched batch, ConsumeRequest.Ack.Builder ack) {
         fetched = null;
-        call.sendMessage(ConsumeRequest.newBuilder().setAck(ack.setBatch(batch.id()).setGeneration(batch.generation())).build());
+        call.sendMessage(
+                ConsumeRequest.newBuilder()
+                        .setAck(ack.setBatch(batch.id()).setGeneration(batch.generation()))
+                        .build());
     }
 
     private void onRequest() {
@@ -185,8 +210,12 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
         context.owner().cancelTimer(heartbeatTimer);
         dropReady();
         ended.complete();
-        // A failed join says why. Later, the cure is always to join again, which then says why if it fails.
-        joined.tryFail(status.isOk() ? Members.lost(group) : Problem.of(status.asRuntimeException(trailers)));
+        // A failed join says why. Later, the cure is always to join again, which then says why if
+        // it fails.
+        joined.tryFail(
+                status.isOk()
+                        ? Members.lost(group)
+                        : Problem.of(status.asRuntimeException(trailers)));
         if (waiting != null) {
             waiting.tryFail(Members.lost(group));
         }

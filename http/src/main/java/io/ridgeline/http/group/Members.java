@@ -14,7 +14,8 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/// The members that have joined at this node over HTTP. The node's limit on members bounds their number. Thread-safe.
+/// The members that have joined at this node over HTTP. The node's limit on members bounds their
+/// number. Thread-safe.
 final class Members {
     private final MemoryShare memory;
     private final Map<String, Member> byId = new ConcurrentHashMap<>();
@@ -24,8 +25,13 @@ final class Members {
     }
 
     static Problem lost(String group) {
-        return new Problem(Refusal.of(ErrorCode.ASSIGNMENT_LOST,
-            "this node has no such member of the group " + group + ": it has timed out, was removed, or has joined at another node; join again, and send all its requests to one node", Map.of("group", group)));
+        return new Problem(
+                Refusal.of(
+                        ErrorCode.ASSIGNMENT_LOST,
+                        "this node has no such member of the group "
+                                + group
+                                + ": it has timed out, was removed, or has joined at another node; join again, and send all its requests to one node",
+                        Map.of("group", group)));
     }
 
     /// {@return the id of a new member}
@@ -37,7 +43,8 @@ final class Members {
         return member.join(join).map(id);
     }
 
-    /// Runs an action on the event loop of the member in the path of a request. Those of other users seem not to exist.
+    /// Runs an action on the event loop of the member in the path of a request. Those of other
+    /// users seem not to exist.
     ///
     /// @return completes on the event loop of the request
     <T> Future<T> with(Exchange exchange, Function<Member, Future<T>> action) {
@@ -47,8 +54,13 @@ final class Members {
             return Future.failedFuture(lost(group));
         }
         Promise<T> result = Promise.promise();
-        member.context().runOnContext(_ -> Future.succeededFuture(member).compose(action)
-            .onComplete(outcome -> exchange.context().runOnContext(_ -> result.handle(outcome))));
+        member.context()
+                .runOnContext(_ ->
+                        Future.succeededFuture(member)
+                                .compose(action)
+                                .onComplete(outcome ->
+                                        exchange.context()
+                                                .runOnContext(_ -> result.handle(outcome))));
         return result.future();
     }
 }

@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// Writes an event in the JSON format of CloudEvents 1.0. One that was appended as a CloudEvent has its attributes in its metadata; for any other, they are derived.
+/// Writes an event in the JSON format of CloudEvents 1.0. One that was appended as a CloudEvent has
+/// its attributes in its metadata; for any other, they are derived.
 final class CloudEventJson {
     private static final List<String> REQUIRED = List.of("specversion", "id", "source", "type");
-    private static final List<String> RESERVED = List.of("data", "data_base64", "ridgelineordinal", "ridgelineversion");
+    private static final List<String> RESERVED =
+            List.of("data", "data_base64", "ridgelineordinal", "ridgelineversion");
 
     private CloudEventJson() {}
 
@@ -25,11 +27,14 @@ final class CloudEventJson {
         if (stored.isEmpty()) {
             json.writeStringField("specversion", "1.0");
             json.writeStringField("id", event.id().toString());
-            json.writeStringField("source", "/v1/streams/" + PercentEncoding.encode(event.stream()));
+            json.writeStringField(
+                    "source", "/v1/streams/" + PercentEncoding.encode(event.stream()));
             json.writeStringField("type", event.type());
             json.writeStringField("subject", event.stream());
             json.writeStringField("time", event.created().toString());
-            json.writeStringField("datacontenttype", event.contentType().isEmpty() ? MediaTypes.JSON : event.contentType());
+            json.writeStringField(
+                    "datacontenttype",
+                    event.contentType().isEmpty() ? MediaTypes.JSON : event.contentType());
         }
         for (Map.Entry<String, JsonValue> attribute : stored.entrySet()) {
             if (!RESERVED.contains(attribute.getKey())) {
@@ -66,10 +71,13 @@ final class CloudEventJson {
         if (text != null && isJson) {
             json.writeFieldName("data");
             json.writeRawValue(text);
-        } else if (text != null && (event.contentType().startsWith("text/") || event.contentType().contains("xml"))) {
+        } else if (text != null
+                && (event.contentType().startsWith("text/")
+                        || event.contentType().contains("xml"))) {
             json.writeStringField("data", text);
         } else {
-            json.writeBinaryField("data_base64", ByteString.copyFrom(event.data().duplicate()).toByteArray());
+            json.writeBinaryField(
+                    "data_base64", ByteString.copyFrom(event.data().duplicate()).toByteArray());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.ridgeline.http.read;
 
+import io.grpc.StatusRuntimeException;
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.AdminGrpc;
@@ -8,6 +9,8 @@ import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.StreamPage;
 import io.ridgeline.client.internal.StreamLister;
+import io.ridgeline.console.ClientPool;
+import io.ridgeline.console.ConsoleError;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.Parameters;
 import io.ridgeline.http.exchange.Problem;
@@ -18,11 +21,8 @@ import io.vertx.core.http.HttpMethod;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 
-import io.ridgeline.console.ClientPool;
-import io.ridgeline.console.ConsoleError;
-import io.grpc.StatusRuntimeException;
-
-/// Lists streams. Unlike a read, a listing fetches no partitions from other nodes, so a node that lacks some asks them as a client.
+/// Lists streams. Unlike a read, a listing fetches no partitions from other nodes, so a node that
+/// lacks some asks them as a client.
 public final class ListRoute {
     private static final int LIMIT_MAX = 1_000;
 
@@ -39,38 +39,53 @@ public final class ListRoute {
 
     /// {@return the route}
     public Route route() {
-        return new Route(HttpMethod.GET, "/v1/streams", List.of("prefix", "pageToken", "limit"), this::list);
+        return new Route(
+                HttpMethod.GET, "/v1/streams", List.of("prefix", "pageToken", "limit"), this::list);
     }
 
     private Future<?> list(Exchange exchange) {
         Parameters parameters = exchange.parameters();
-        ListStreamsRequest request = ListStreamsRequest.newBuilder().setPrefix(parameters.text("prefix").orElse(""))
-            .setLimit(parameters.number("limit", LIMIT_MAX).orElse(0L).intValue()).build();
+        ListStreamsRequest request =
+                ListStreamsRequest.newBuilder()
+                        .setPrefix(parameters.text("prefix").orElse(""))
+                        .setLimit(parameters.number("limit", LIMIT_MAX).orElse(0L).intValue())
+                        .build();
         String token = parameters.text("pageToken").orElse("");
         if (!listings.tryAcquire()) {
             throw new Problem(Refusal.overloaded(LISTINGS_MAX + " listings at a time", 1_000));
         }
-        return exchange.context().executeBlocking(() -> page(exchange.login(), request, token), false)
-            .andThen(_ -> listings.release())
-            .onSuccess(page -> exchange.reply().send(200, page));
+        return exchange.context()
+                .executeBlocking(() -> page(exchange.login(), request, token), false)
+                .andThen(_ -> listings.release())
+                .onSuccess(page -> exchange.reply().send(200, page));
     }
 
     private JsonFields page(Exchange.Login login, ListStreamsRequest request, String token) {
         try {
-            return json(new StreamLister(AdminGrpc.newBlockingStub(login.api())::listStreams, request).page(token));
+            return json(
+                    new StreamLister(AdminGrpc.newBlockingStub(login.api())::listStreams, request)
+                            .page(token));
         } catch (StatusRuntimeException e) {
             if (Refusal.from(e).code() != ErrorCode.NOT_REPLICA) {
                 throw e;
             }
         }
         try {
-            return clients.use(login.credentials(), client -> json(client.streams(request.getPrefix(), token, request.getLimit())));
+            return clients.use(
+                    login.credentials(),
+                    client -> json(client.streams(request.getPrefix(), token, request.getLimit())));
         } catch (RidgelineException | ConsoleError e) {
-            throw new Problem(Refusal.of(ErrorCode.NOT_REPLICA, "this node lacks some partitions, and cannot list their streams at other nodes: " + e.getMessage()));
+            throw new Problem(
+                    Refusal.of(
+                            ErrorCode.NOT_REPLICA,
+                            "this node lacks some partitions, and cannot list their streams at other nodes: "
+                                    + e.getMessage()));
         }
     }
 
     private static JsonFields json(StreamPage page) {
-        return new JsonFields().put("streams", page.streams(), ClientJson::of).putOrNull("nextPageToken", page.nextPageToken());
+        return new JsonFields()
+                .put("streams", page.streams(), ClientJson::of)
+                .putOrNull("nextPageToken", page.nextPageToken());
     }
 }

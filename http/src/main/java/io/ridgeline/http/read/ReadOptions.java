@@ -23,7 +23,13 @@ import java.util.function.Predicate;
 /// The options that reads of streams, keys and all events share.
 final class ReadOptions {
     private static final String LAST_EVENT_ID = "Last-Event-ID";
-    private static final List<String> TYPES = List.of(MediaTypes.JSON, MediaTypes.LINES, MediaTypes.JSONL, MediaTypes.EVENT_STREAM, MediaTypes.CLOUD_EVENTS);
+    private static final List<String> TYPES =
+            List.of(
+                    MediaTypes.JSON,
+                    MediaTypes.LINES,
+                    MediaTypes.JSONL,
+                    MediaTypes.EVENT_STREAM,
+                    MediaTypes.CLOUD_EVENTS);
 
     private final Exchange exchange;
     private final Parameters parameters;
@@ -60,19 +66,25 @@ final class ReadOptions {
     }
 
     Direction direction() {
-        return parameters.isChosen("direction", "forward", "backward") ? Direction.BACKWARD : Direction.FORWARD;
+        return parameters.isChosen("direction", "forward", "backward")
+                ? Direction.BACKWARD
+                : Direction.FORWARD;
     }
 
     static Consistency consistency(Exchange exchange) {
-        return exchange.parameters().isChosen("consistency", "linearizable", "local") ? Consistency.LOCAL : Consistency.LINEARIZABLE;
+        return exchange.parameters().isChosen("consistency", "linearizable", "local")
+                ? Consistency.LOCAL
+                : Consistency.LINEARIZABLE;
     }
 
     /// {@return the place after which to continue} That of a reconnection overrides the URL.
     ///
     /// @param parser takes the name of the field, and its text
     <T> Optional<T> after(BiFunction<String, String, T> parser) {
-        return exchange.header(LAST_EVENT_ID).filter(id -> isSubscription() && !id.isEmpty()).map(id -> parser.apply(LAST_EVENT_ID, id))
-            .or(() -> parameters.text("after").map(text -> parser.apply("after", text)));
+        return exchange.header(LAST_EVENT_ID)
+                .filter(id -> isSubscription() && !id.isEmpty())
+                .map(id -> parser.apply(LAST_EVENT_ID, id))
+                .or(() -> parameters.text("after").map(text -> parser.apply("after", text)));
     }
 
     /// {@return the value of `from`, unless it is `start` or `end`}
@@ -80,7 +92,9 @@ final class ReadOptions {
         Optional<String> from = parameters.text("from");
         boolean isBackward = direction() == Direction.BACKWARD;
         if (!isSubscription() && from.equals(Optional.of(isBackward ? "start" : "end"))) {
-            throw Problem.invalid("from", "a read from there would be empty; change the direction, or subscribe with Accept: text/event-stream");
+            throw Problem.invalid(
+                    "from",
+                    "a read from there would be empty; change the direction, or subscribe with Accept: text/event-stream");
         }
         return from.filter(value -> !value.equals("start") && !value.equals("end"));
     }
@@ -89,12 +103,18 @@ final class ReadOptions {
         return parameters.text("from").equals(Optional.of("end"));
     }
 
-    <Q> Future<?> read(MethodDescriptor<Q, ReadResponse> method, Q request, Predicate<RecordedEvent> isWanted) {
+    <Q> Future<?> read(
+            MethodDescriptor<Q, ReadResponse> method,
+            Q request,
+            Predicate<RecordedEvent> isWanted) {
         return exchange.stream(method, request, new EventList(mediaType, places, isWanted));
     }
 
     Future<?> subscribe(SubscribeRequest.Builder request, Predicate<RecordedEvent> isWanted) {
         parameters.text("name").ifPresent(request::setName);
-        return exchange.stream(EventStoreGrpc.getSubscribeMethod(), request.setFilter(filter).setHeartbeats(true).build(), new ServerSentEvents(places, isWanted));
+        return exchange.stream(
+                EventStoreGrpc.getSubscribeMethod(),
+                request.setFilter(filter).setHeartbeats(true).build(),
+                new ServerSentEvents(places, isWanted));
     }
 }

@@ -38,20 +38,56 @@ public final class ReadRoutes {
     /// {@return the routes}
     public List<Route> routes() {
         return List.of(
-            new Route(HttpMethod.GET, "/v1/streams/{stream}", Filters.parametersAnd("partitionKey", "from", "after", "limit", "direction", "consistency", "name"), new StreamReads(places)::get),
-            new Route(HttpMethod.HEAD, "/v1/streams/{stream}", List.of("partitionKey"), StreamReads::head),
-            new Route(HttpMethod.GET, "/v1/streams/{stream}/metadata", List.of("partitionKey"), StreamReads::metadata),
-            new Route(HttpMethod.GET, "/v1/keys/{partitionKey}", Filters.parametersAnd("from", "after", "limit", "consistency", "name"), this::key),
-            new Route(HttpMethod.GET, "/v1/events", Filters.parametersAnd("from", "after", "afterOrdinal", "limit", "direction", "name"), this::all),
-            new Route(HttpMethod.GET, "/v1/events/{id}", List.of("partitionKey", "consistency"), ReadRoutes::event));
+                new Route(
+                        HttpMethod.GET,
+                        "/v1/streams/{stream}",
+                        Filters.parametersAnd(
+                                "partitionKey",
+                                "from",
+                                "after",
+                                "limit",
+                                "direction",
+                                "consistency",
+                                "name"),
+                        new StreamReads(places)::get),
+                new Route(
+                        HttpMethod.HEAD,
+                        "/v1/streams/{stream}",
+                        List.of("partitionKey"),
+                        StreamReads::head),
+                new Route(
+                        HttpMethod.GET,
+                        "/v1/streams/{stream}/metadata",
+                        List.of("partitionKey"),
+                        StreamReads::metadata),
+                new Route(
+                        HttpMethod.GET,
+                        "/v1/keys/{partitionKey}",
+                        Filters.parametersAnd("from", "after", "limit", "consistency", "name"),
+                        this::key),
+                new Route(
+                        HttpMethod.GET,
+                        "/v1/events",
+                        Filters.parametersAnd(
+                                "from", "after", "afterOrdinal", "limit", "direction", "name"),
+                        this::all),
+                new Route(
+                        HttpMethod.GET,
+                        "/v1/events/{id}",
+                        List.of("partitionKey", "consistency"),
+                        ReadRoutes::event));
     }
 
     private Future<?> key(Exchange exchange) {
         String key = exchange.variable("partitionKey");
         ReadOptions options = new ReadOptions(exchange, places);
-        options.from().ifPresent(from -> {
-            throw Problem.invalid("from", "is '%s'; expected start or end, or give a position as after".formatted(from));
-        });
+        options.from()
+                .ifPresent(from -> {
+                    throw Problem.invalid(
+                            "from",
+                            "is '%s'; expected start or end, or give a position as after"
+                                    .formatted(from));
+                });
         Optional<Position> after = options.after(Places::position);
         if (options.isSubscription()) {
             var source = SubscribeRequest.KeySource.newBuilder().setPartitionKey(key);
@@ -61,7 +97,11 @@ public final class ReadRoutes {
             after.ifPresent(source::setAfter);
             return options.subscribe(SubscribeRequest.newBuilder().setKey(source), _ -> true);
         }
-        ReadQueryRequest.Builder request = ReadQueryRequest.newBuilder().setPartitionKey(key).setFilter(options.filter()).setConsistency(ReadOptions.consistency(exchange));
+        ReadQueryRequest.Builder request =
+                ReadQueryRequest.newBuilder()
+                        .setPartitionKey(key)
+                        .setFilter(options.filter())
+                        .setConsistency(ReadOptions.consistency(exchange));
         after.ifPresent(request::setAfter);
         options.limit().ifPresent(request::setLimit);
         return options.read(EventStoreGrpc.getReadQueryMethod(), request.build(), _ -> true);
@@ -69,9 +109,16 @@ public final class ReadRoutes {
 
     private Future<?> all(Exchange exchange) {
         ReadOptions options = new ReadOptions(exchange, places);
-        Optional<OrderStart> start = options.<OrderStart>after(Places::checkpoint)
-            .or(() -> exchange.parameters().number("afterOrdinal").map(ordinal -> OrderStart.newBuilder().setOrdinal(ordinal).build()))
-            .or(() -> options.from().map(time -> Places.time("from", time)));
+        Optional<OrderStart> start =
+                options.<OrderStart>after(Places::checkpoint)
+                        .or(() ->
+                                exchange.parameters()
+                                        .number("afterOrdinal")
+                                        .map(ordinal ->
+                                                OrderStart.newBuilder()
+                                                        .setOrdinal(ordinal)
+                                                        .build()))
+                        .or(() -> options.from().map(time -> Places.time("from", time)));
         if (options.isSubscription()) {
             var source = SubscribeRequest.AllSource.newBuilder().setOrdered(true);
             start.ifPresent(source::setStart);
@@ -80,28 +127,43 @@ public final class ReadRoutes {
             }
             return options.subscribe(SubscribeRequest.newBuilder().setAll(source), _ -> true);
         }
-        ReadAllRequest.Builder request = ReadAllRequest.newBuilder().setOrdered(true).setConsistency(Consistency.LINEARIZABLE).setFilter(options.filter()).setDirection(options.direction());
+        ReadAllRequest.Builder request =
+                ReadAllRequest.newBuilder()
+                        .setOrdered(true)
+                        .setConsistency(Consistency.LINEARIZABLE)
+                        .setFilter(options.filter())
+                        .setDirection(options.direction());
         start.ifPresent(request::setStart);
         options.limit().ifPresent(request::setLimit);
         return options.read(EventStoreGrpc.getReadAllMethod(), request.build(), _ -> true);
     }
 
     private static Future<?> event(Exchange exchange) {
-        String mediaType = MediaTypes.choose(exchange.request(), List.of(MediaTypes.JSON, MediaTypes.CLOUD_EVENT));
+        String mediaType =
+                MediaTypes.choose(
+                        exchange.request(), List.of(MediaTypes.JSON, MediaTypes.CLOUD_EVENT));
         String text = exchange.variable("id");
-        UUID id = Uuids.parse(text).orElseThrow(() -> Problem.invalid("id", "is '" + text + "'; expected a UUID"));
-        GetEventRequest request = GetEventRequest.newBuilder().setId(PositionCodec.encode(id))
-            .setPartitionKey(exchange.parameters().text("partitionKey").orElse("")).setConsistency(ReadOptions.consistency(exchange)).build();
+        UUID id =
+                Uuids.parse(text)
+                        .orElseThrow(
+                                () -> Problem.invalid("id", "is '" + text + "'; expected a UUID"));
+        GetEventRequest request =
+                GetEventRequest.newBuilder()
+                        .setId(PositionCodec.encode(id))
+                        .setPartitionKey(exchange.parameters().text("partitionKey").orElse(""))
+                        .setConsistency(ReadOptions.consistency(exchange))
+                        .build();
         return exchange.call(EventStoreGrpc.getGetEventMethod(), request)
-            .map(response -> StreamedResponse.Text.bytes(out -> {
-                EventJson event = EventJson.of(response.getEvent());
-                if (mediaType.equals(MediaTypes.JSON)) {
-                    event.write(out);
-                } else {
-                    CloudEventJson.write(event, out);
-                }
-                out.writeRaw('\n');
-            }))
-            .onSuccess(body -> exchange.reply().type(mediaType).send(200, body));
+                .map(response ->
+                        StreamedResponse.Text.bytes(out -> {
+                            EventJson event = EventJson.of(response.getEvent());
+                            if (mediaType.equals(MediaTypes.JSON)) {
+                                event.write(out);
+                            } else {
+                                CloudEventJson.write(event, out);
+                            }
+                            out.writeRaw('\n');
+                        }))
+                .onSuccess(body -> exchange.reply().type(mediaType).send(200, body));
     }
 }

@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// The body of a subscription. The id of each message is the place after it, so a client that reconnects with `Last-Event-ID` gets no event twice, and misses none.
+/// The body of a subscription. The id of each message is the place after it, so a client that
+/// reconnects with `Last-Event-ID` gets no event twice, and misses none.
 ///
-/// Events are messages without a name. The others have data, too, because some clients take an id only from those.
+/// Events are messages without a name. The others have data, too, because some clients take an id
+/// only from those.
 final class ServerSentEvents implements StreamedResponse.Format<SubscribeFrame> {
     private final Places places;
     private final Predicate<RecordedEvent> isWanted;
@@ -43,15 +45,25 @@ final class ServerSentEvents implements StreamedResponse.Format<SubscribeFrame> 
         }
         switch (frame.getFrameCase()) {
             case EVENTS -> writeEvents(frame, out);
-            case CAUGHT_UP -> writeNotice("caught-up", idOf(frame, frame.getCaughtUp().getPosition()), new JsonFields(), out);
+            case CAUGHT_UP ->
+                    writeNotice(
+                            "caught-up",
+                            idOf(frame, frame.getCaughtUp().getPosition()),
+                            new JsonFields(),
+                            out);
             case CHECKPOINT, HEARTBEAT, PARTITION_ENDED -> {
                 String id = idOf(frame, frame.getCheckpoint().getPosition());
                 List<Integer> stalled = frame.getHeartbeat().getStalledPartitionsList();
                 if (id.equals(lastId) && stalled.isEmpty()) {
-                    // Keeps proxies from closing the connection, and finds clients that have vanished.
+                    // Keeps proxies from closing the connection, and finds clients that have
+                    // vanished.
                     out.writeRaw(":\n\n");
                 } else {
-                    writeNotice("checkpoint", id, new JsonFields().putIfAny("stalledPartitions", stalled), out);
+                    writeNotice(
+                            "checkpoint",
+                            id,
+                            new JsonFields().putIfAny("stalledPartitions", stalled),
+                            out);
                 }
             }
             case FRAME_NOT_SET -> throw new IllegalStateException("a frame of an unknown kind");
@@ -65,7 +77,14 @@ final class ServerSentEvents implements StreamedResponse.Format<SubscribeFrame> 
         for (int i = 0; i < events.size(); i++) {
             RecordedEvent event = events.get(i);
             if (checkpoint.isEmpty()) {
-                id = places.text(List.of(PartitionPosition.newBuilder().setPartition(event.getPartition()).setHistory(event.getHistory()).setSequence(event.getSequence()).build()));
+                id =
+                        places.text(
+                                List.of(
+                                        PartitionPosition.newBuilder()
+                                                .setPartition(event.getPartition())
+                                                .setHistory(event.getHistory())
+                                                .setSequence(event.getSequence())
+                                                .build()));
             } else {
                 id = i == events.size() - 1 ? checkpoint : Places.checkpoint(lastId, event);
             }
@@ -82,12 +101,21 @@ final class ServerSentEvents implements StreamedResponse.Format<SubscribeFrame> 
         if (!frame.getOpaqueCheckpoint().isEmpty()) {
             return frame.getOpaqueCheckpoint();
         }
-        return position.getPartitionsCount() == 0 ? lastId : places.text(position.getPartitionsList());
+        return position.getPartitionsCount() == 0
+                ? lastId
+                : places.text(position.getPartitionsList());
     }
 
-    private void writeNotice(String name, String id, JsonFields data, JsonGenerator out) throws IOException {
+    private void writeNotice(String name, String id, JsonFields data, JsonGenerator out)
+            throws IOException {
         lastId = id;
-        out.writeRaw("event: " + name + (id.isEmpty() ? "" : "\nid: " + id) + "\ndata: " + data + "\n\n");
+        out.writeRaw(
+                "event: "
+                        + name
+                        + (id.isEmpty() ? "" : "\nid: " + id)
+                        + "\ndata: "
+                        + data
+                        + "\n\n");
     }
 
     @Override

@@ -32,70 +32,99 @@ final class StreamReads {
     Future<?> get(Exchange exchange) {
         StreamAddress stream = StreamAddress.of(exchange);
         ReadOptions options = new ReadOptions(exchange, places);
-        Optional<Long> from = options.from().map(text -> Parameters.wholeNumber("from", text, Long.MAX_VALUE));
+        Optional<Long> from =
+                options.from().map(text -> Parameters.wholeNumber("from", text, Long.MAX_VALUE));
         Optional<Position> after = options.after(Places::position);
         if (options.isSubscription()) {
-            var source = SubscribeRequest.StreamSource.newBuilder().setStream(stream.stream()).setPartitionKey(stream.partitionKey());
+            var source =
+                    SubscribeRequest.StreamSource.newBuilder()
+                            .setStream(stream.stream())
+                            .setPartitionKey(stream.partitionKey());
             from.ifPresent(source::setFromVersion);
-            return stream.bounds(exchange).compose(bounds -> {
-                if (options.isFromEnd()) {
-                    source.setFromVersion(bounds.getNextVersion());
-                }
-                after.ifPresent(source::setAfter);
-                // The place of a reconnection can be before a version that did not exist yet.
-                return options.subscribe(SubscribeRequest.newBuilder().setStream(source), event -> event.getVersion() >= from.orElse(0L));
-            });
+            return stream.bounds(exchange)
+                    .compose(bounds -> {
+                        if (options.isFromEnd()) {
+                            source.setFromVersion(bounds.getNextVersion());
+                        }
+                        after.ifPresent(source::setAfter);
+                        // The place of a reconnection can be before a version that did not exist
+                        // yet.
+                        return options.subscribe(
+                                SubscribeRequest.newBuilder().setStream(source),
+                                event -> event.getVersion() >= from.orElse(0L));
+                    });
         }
-        ReadStreamRequest.Builder request = stream.read().setFilter(options.filter()).setDirection(options.direction());
+        ReadStreamRequest.Builder request =
+                stream.read().setFilter(options.filter()).setDirection(options.direction());
         from.ifPresent(request::setFromVersion);
         after.ifPresent(request::setStartAfter);
         options.limit().ifPresent(request::setLimit);
         if (ReadOptions.consistency(exchange) == Consistency.LOCAL) {
             return options.read(EventStoreGrpc.getReadStreamMethod(), request.build(), _ -> true);
         }
-        return stream.bounds(exchange).compose(bounds -> {
-            long last = lastVersion(stream, bounds);
-            if (isAnsweredByTag(exchange, last)) {
-                return Future.succeededFuture();
-            }
-            // Events that have arrived meanwhile are left out, since the tag does not cover them.
-            if (request.getDirection() == Direction.BACKWARD) {
-                request.setFromVersion(Math.min(last, from.orElse(last)));
-            }
-            return options.read(EventStoreGrpc.getReadStreamMethod(), including(bounds, request), event -> event.getVersion() <= last);
-        });
+        return stream.bounds(exchange)
+                .compose(bounds -> {
+                    long last = lastVersion(stream, bounds);
+                    if (isAnsweredByTag(exchange, last)) {
+                        return Future.succeededFuture();
+                    }
+                    // Events that have arrived meanwhile are left out, since the tag does not cover
+                    // them.
+                    if (request.getDirection() == Direction.BACKWARD) {
+                        request.setFromVersion(Math.min(last, from.orElse(last)));
+                    }
+                    return options.read(
+                            EventStoreGrpc.getReadStreamMethod(),
+                            including(bounds, request),
+                            event -> event.getVersion() <= last);
+                });
     }
 
     static Future<?> head(Exchange exchange) {
         StreamAddress stream = StreamAddress.of(exchange);
-        return stream.bounds(exchange).map(bounds -> lastVersion(stream, bounds)).onSuccess(last -> {
-            if (!isAnsweredByTag(exchange, last)) {
-                exchange.reply().send(200);
-            }
-        });
+        return stream.bounds(exchange)
+                .map(bounds -> lastVersion(stream, bounds))
+                .onSuccess(last -> {
+                    if (!isAnsweredByTag(exchange, last)) {
+                        exchange.reply().send(200);
+                    }
+                });
     }
 
     static Future<?> metadata(Exchange exchange) {
         StreamAddress stream = StreamAddress.of(exchange);
-        ReadStreamRequest.Builder last = stream.metadata().read().setDirection(Direction.BACKWARD).setLimit(1);
+        ReadStreamRequest.Builder last =
+                stream.metadata().read().setDirection(Direction.BACKWARD).setLimit(1);
         return stream.bounds(exchange)
-            .compose(bounds -> exchange.call(EventStoreGrpc.getReadStreamMethod(), including(bounds, last)))
-            .onSuccess(response -> {
-                if (response == null || response.getEventsCount() == 0) {
-                    exchange.reply().send(200, new JsonFields());
-                } else if (!isAnsweredByTag(exchange, response.getEvents(0).getVersion())) {
-                    exchange.reply().type(MediaTypes.JSON).send(200, response.getEvents(0).getData().toByteArray());
-                }
-            });
+                .compose(bounds ->
+                        exchange.call(
+                                EventStoreGrpc.getReadStreamMethod(), including(bounds, last)))
+                .onSuccess(response -> {
+                    if (response == null || response.getEventsCount() == 0) {
+                        exchange.reply().send(200, new JsonFields());
+                    } else if (!isAnsweredByTag(exchange, response.getEvents(0).getVersion())) {
+                        exchange.reply()
+                                .type(MediaTypes.JSON)
+                                .send(200, response.getEvents(0).getData().toByteArray());
+                    }
+                });
     }
 
-    private static ReadStreamRequest including(GetBoundsResponse bounds, ReadStreamRequest.Builder request) {
-        return request.setConsistency(Consistency.SESSION).setAfter(Position.newBuilder().addPartitions(bounds.getEnd())).build();
+    private static ReadStreamRequest including(
+            GetBoundsResponse bounds, ReadStreamRequest.Builder request) {
+        return request.setConsistency(Consistency.SESSION)
+                .setAfter(Position.newBuilder().addPartitions(bounds.getEnd()))
+                .build();
     }
 
     private static long lastVersion(StreamAddress stream, GetBoundsResponse bounds) {
         if (bounds.getNextVersion() == 0) {
-            throw new Problem(Refusal.of(ErrorCode.NOT_FOUND, "there is no stream '%s' with the partition key '%s'".formatted(stream.stream(), stream.partitionKey()), Map.of("stream", stream.stream())));
+            throw new Problem(
+                    Refusal.of(
+                            ErrorCode.NOT_FOUND,
+                            "there is no stream '%s' with the partition key '%s'"
+                                    .formatted(stream.stream(), stream.partitionKey()),
+                            Map.of("stream", stream.stream())));
         }
         return bounds.getNextVersion() - 1;
     }
@@ -104,7 +133,9 @@ final class StreamReads {
     private static boolean isAnsweredByTag(Exchange exchange, long lastVersion) {
         String tag = StreamAddress.entityTag(lastVersion);
         exchange.reply().header(HttpHeaders.ETAG, tag);
-        boolean isKnown = exchange.request().headers().getAll(HttpHeaders.IF_NONE_MATCH).stream().anyMatch(known -> known.equals("*") || known.contains(tag));
+        boolean isKnown =
+                exchange.request().headers().getAll(HttpHeaders.IF_NONE_MATCH).stream()
+                        .anyMatch(known -> known.equals("*") || known.contains(tag));
         if (isKnown) {
             exchange.reply().send(304);
         }

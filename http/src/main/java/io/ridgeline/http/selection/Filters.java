@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 /// Parses filters and queries.
 public final class Filters {
-    private static final List<String> PARAMETERS = List.of("prefix", "type", "tag", "query", "streamPattern", "typePattern");
-
+    private static final List<String> PARAMETERS =
+            List.of("prefix", "type", "tag", "query", "streamPattern", "typePattern");
 
     private Filters() {}
 
@@ -24,7 +24,10 @@ public final class Filters {
 
     /// {@return the filter in the query parameters}
     public static Filter of(Parameters parameters) {
-        Filter.Builder filter = Filter.newBuilder().addAllStreamPrefixes(parameters.all("prefix")).addAllTypes(parameters.all("type"));
+        Filter.Builder filter =
+                Filter.newBuilder()
+                        .addAllStreamPrefixes(parameters.all("prefix"))
+                        .addAllTypes(parameters.all("type"));
         for (String tag : parameters.all("tag")) {
             String[] parts = tag.split("=", 2);
             if (parts.length < 2) {
@@ -32,7 +35,9 @@ public final class Filters {
             }
             filter.addTags(Tag.newBuilder().setKey(parts[0]).setValue(parts[1]));
         }
-        parameters.text("query").ifPresent(json -> filter.setQuery(query(JsonValue.parse("query", json))));
+        parameters
+                .text("query")
+                .ifPresent(json -> filter.setQuery(query(JsonValue.parse("query", json))));
         parameters.text("streamPattern").ifPresent(filter::setStreamPattern);
         parameters.text("typePattern").ifPresent(filter::setTypePattern);
         return filter.build();
@@ -40,7 +45,8 @@ public final class Filters {
 
     /// {@return the filter in an object}
     public static Filter of(JsonValue json) {
-        JsonValue.Fields fields = json.fields("prefixes", "types", "tags", "query", "streamPattern", "typePattern");
+        JsonValue.Fields fields =
+                json.fields("prefixes", "types", "tags", "query", "streamPattern", "typePattern");
         Filter.Builder filter = Filter.newBuilder();
         fields.get("prefixes").map(JsonValue::texts).ifPresent(filter::addAllStreamPrefixes);
         fields.get("types").map(JsonValue::texts).ifPresent(filter::addAllTypes);
@@ -66,11 +72,13 @@ public final class Filters {
     /// Tags have the same form as in an event.
     private static List<Tag> tags(JsonValue json) {
         List<Tag> tags = new ArrayList<>();
-        json.entries().forEach((key, values) -> {
-            for (String value : values.isArray() ? values.texts() : List.of(values.text())) {
-                tags.add(Tag.newBuilder().setKey(key).setValue(value).build());
-            }
-        });
+        json.entries()
+                .forEach((key, values) -> {
+                    for (String value :
+                            values.isArray() ? values.texts() : List.of(values.text())) {
+                        tags.add(Tag.newBuilder().setKey(key).setValue(value).build());
+                    }
+                });
         return tags;
     }
 }

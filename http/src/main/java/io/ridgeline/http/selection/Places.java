@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 
 /// Converts positions and checkpoints from and to text.
 public final class Places {
-    /// A call has a checkpoint only after each batch. The place of an event within a batch is the checkpoint before the batch, this separator, and the event's ordinal.
+    /// A call has a checkpoint only after each batch. The place of an event within a batch is the
+    /// checkpoint before the batch, this separator, and the event's ordinal.
     private static final String ORDINAL_SEPARATOR = "~";
 
     private final Supplier<Optional<UUID>> cluster;
@@ -29,9 +30,16 @@ public final class Places {
 
     /// {@return the text of a position, as the Java client and the commands write it}
     public String text(List<PartitionPosition> partitions) {
-        var places = PositionCodec.decode(Position.newBuilder().addAllPartitions(partitions).build()).partitions();
+        var places =
+                PositionCodec.decode(Position.newBuilder().addAllPartitions(partitions).build())
+                        .partitions();
         boolean isOfQuery = partitions.size() == 1 && partitions.getFirst().hasKeyHash();
-        return new io.ridgeline.client.Position(cluster.get().orElse(null), isOfQuery ? new QueriedPlaces(places, partitions.getFirst().getKeyHash()) : places).toString();
+        return new io.ridgeline.client.Position(
+                        cluster.get().orElse(null),
+                        isOfQuery
+                                ? new QueriedPlaces(places, partitions.getFirst().getKeyHash())
+                                : places)
+                .toString();
     }
 
     /// {@return the position in a text}
@@ -42,11 +50,14 @@ public final class Places {
             var parsed = io.ridgeline.client.Position.parse(text);
             Position.Builder position = PositionCodec.encode(parsed).toBuilder();
             if (parsed.partitions() instanceof QueriedPlaces queried) {
-                position.getPartitionsBuilderList().forEach(place -> place.setKeyHash(queried.keyHash()));
+                position.getPartitionsBuilderList()
+                        .forEach(place -> place.setKeyHash(queried.keyHash()));
             }
             return position.build();
         } catch (IllegalArgumentException _) {
-            throw Problem.invalid(field, "is not a position; use one that a request for this stream or key has returned");
+            throw Problem.invalid(
+                    field,
+                    "is not a position; use one that a request for this stream or key has returned");
         }
     }
 
@@ -63,7 +74,8 @@ public final class Places {
     public static OrderStart checkpoint(String field, String text) {
         String[] parts = text.split(ORDINAL_SEPARATOR, 2);
         if (parts[0].isEmpty()) {
-            throw Problem.invalid(field, "is not a checkpoint; use one that /v1/events has returned");
+            throw Problem.invalid(
+                    field, "is not a checkpoint; use one that /v1/events has returned");
         }
         OrderStart.Builder start = OrderStart.newBuilder().setOpaqueCheckpoint(parts[0]);
         if (parts.length > 1) {
@@ -79,7 +91,10 @@ public final class Places {
         try {
             return OrderStart.newBuilder().setCommitMicros(Micros.of(Times.parse(text))).build();
         } catch (DateTimeException _) {
-            throw Problem.invalid(field, "is '%s'; expected start, end, or a time such as 2024-05-31T13:45:40Z; in a URL, write + as %%2B".formatted(text));
+            throw Problem.invalid(
+                    field,
+                    "is '%s'; expected start, end, or a time such as 2024-05-31T13:45:40Z; in a URL, write + as %%2B"
+                            .formatted(text));
         }
     }
 }

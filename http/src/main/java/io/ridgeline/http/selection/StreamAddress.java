@@ -5,6 +5,7 @@ import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.api.v1.ReadStreamRequest;
+import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.Problem;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -18,12 +19,13 @@ public record StreamAddress(String stream, String partitionKey) {
     /// {@return the stream in the path of a request}
     public static StreamAddress of(Exchange exchange) {
         String stream = exchange.variable("stream");
-        return new StreamAddress(stream, exchange.parameters().text("partitionKey").orElse(defaultKey(stream)));
+        return new StreamAddress(
+                stream, exchange.parameters().text("partitionKey").orElse(defaultKey(stream)));
     }
 
     /// {@return the partition key of a stream, unless a request names one}
     public static String defaultKey(String stream) {
-        return stream.startsWith(METADATA_PREFIX) ? stream.substring(METADATA_PREFIX.length()) : stream;
+        return MetadataStreams.subjectOf(stream);
     }
 
     /// {@return the entity tag of a stream with this last version}
@@ -36,15 +38,25 @@ public record StreamAddress(String stream, String partitionKey) {
         return new StreamAddress(METADATA_PREFIX + stream, partitionKey);
     }
 
-    /// {@return the versions of the stream, with everything that was acknowledged before} Fails if it has a tombstone.
+    /// {@return the versions of the stream, with everything that was acknowledged before} Fails if
+    /// it has a tombstone.
     public Future<GetBoundsResponse> bounds(Exchange exchange) {
-        return exchange.call(EventStoreGrpc.getGetBoundsMethod(), GetBoundsRequest.newBuilder().setPartitionKey(partitionKey).setStream(stream).build())
-            .map(bounds -> {
-                if (bounds.getDeleted()) {
-                    throw new Problem(Refusal.of(ErrorCode.STREAM_DELETED, "the stream " + stream + " was deleted for good", Map.of("stream", stream)));
-                }
-                return bounds;
-            });
+        return exchange.call(
+                        EventStoreGrpc.getGetBoundsMethod(),
+                        GetBoundsRequest.newBuilder()
+                                .setPartitionKey(partitionKey)
+                                .setStream(stream)
+                                .build())
+                .map(bounds -> {
+                    if (bounds.getDeleted()) {
+                        throw new Problem(
+                                Refusal.of(
+                                        ErrorCode.STREAM_DELETED,
+                                        "the stream " + stream + " was deleted for good",
+                                        Map.of("stream", stream)));
+                    }
+                    return bounds;
+                });
     }
 
     /// {@return the start of a request to read the stream}

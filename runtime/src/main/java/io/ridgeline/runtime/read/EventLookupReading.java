@@ -1,7 +1,6 @@
 package io.ridgeline.runtime.read;
 
 import io.ridgeline.api.v1.Consistency;
-
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.runtime.call.StreamingCall.Step;
@@ -96,7 +95,7 @@ final class EventLookupReading implements Reading {
     /// that the client has already seen, or that were acknowledged before.
     private void requestReadIndexes() {
         boolean isLatest = received.getConsistency() == Consistency.LINEARIZABLE;
-if (!received.hasVisible() && !isLatest) {
+        if (!received.hasVisible() && !isLatest) {
             return;
         }
         String key = received.getPartitionKey();
@@ -111,8 +110,9 @@ if (!received.hasVisible() && !isLatest) {
         for (Partition partition : searched) {
             Long sequence = visible.get(partition.id());
             if (isLatest) {
- readIndexes.requireLatest(partition, key, sequence == null ? -1 : sequence, context.deadlineNanos());
-} else if (sequence != null) {
+                readIndexes.requireLatest(
+                        partition, key, sequence == null ? -1 : sequence, context.deadlineNanos());
+            } else if (sequence != null) {
                 readIndexes.require(partition, sequence, context.deadlineNanos());
             }
         }
