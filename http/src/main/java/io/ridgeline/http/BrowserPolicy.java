@@ -37,7 +37,7 @@ final class BrowserPolicy {
     /// @return false for a preflight request, which this has answered
     /// @throws Problem if the request is not allowed
     boolean admit(HttpServerRequest request, Credentials credentials, Reply reply) {
-        
+
         reply.header(HttpHeaders.CACHE_CONTROL, "no-store")
                 .header("X-Content-Type-Options", "nosniff");
         // After DNS rebinding, a foreign page has the same origin, but it never has a login.

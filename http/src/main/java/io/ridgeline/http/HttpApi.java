@@ -144,7 +144,7 @@ public final class HttpApi {
                     new Exchange.Login(
                             user.name(),
                             credentials,
-                            local.channel(new Caller(credentials, address)));
+                            new DetachedChannel(local.channel(new Caller(credentials, address))));
             case Authentication.Unavailable(String reason) -> {
                 if (MediaTypes.EVENT_STREAM.equals(request.getHeader(HttpHeaders.ACCEPT))) {
                     reply.type(MediaTypes.EVENT_STREAM);

@@ -1,13 +1,12 @@
 package io.ridgeline.http;
 
+import io.quarkus.vertx.http.ManagementInterface;
 import io.ridgeline.runtime.node.Node;
+import io.vertx.ext.web.Router;
+import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
-
-import io.quarkus.vertx.http.ManagementInterface;
-import io.vertx.ext.web.Router;
-import jakarta.annotation.Priority;
 
 /// Adds the API to the management port. Everything else is created by its first request.
 @Singleton
@@ -23,16 +22,23 @@ final class HttpRoutes {
         this.api = api;
     }
 
-    /// Runs before the other observers, so the router has only the routes of Quarkus. Paths are not normalised, since that would change the names in them.
+    /// Runs before the other observers, so the router has only the routes of Quarkus. Paths are not
+    /// normalised, since that would change the names in them.
     void register(@Observes @Priority(0) ManagementInterface management) {
         if (!node.configuration().values().http().enabled()) {
             return;
         }
         Router router = management.router();
-        // Quarkus puts handlers before all routes that would buffer any body on the heap before its login is checked, and let every origin in.
-        router.getRoutes().stream().takeWhile(route -> route.getPath() == null).toList()
-            .forEach(route -> route.useNormalizedPath(false).pathRegex(OTHER_PATHS));
+        // Quarkus puts handlers before all routes that would buffer any body on the heap before its
+        // login is checked, and let every origin in.
+        router.getRoutes().stream()
+                .takeWhile(route -> route.getPath() == null)
+                .toList()
+                .forEach(route -> route.useNormalizedPath(false).pathRegex(OTHER_PATHS));
         // This route precedes the login of the management port, and passes no request on.
-        router.routeWithRegex(OWN_PATHS).useNormalizedPath(false).order(Integer.MIN_VALUE).handler(context -> api.get().handle(context));
+        router.routeWithRegex(OWN_PATHS)
+                .useNormalizedPath(false)
+                .order(Integer.MIN_VALUE)
+                .handler(context -> api.get().handle(context));
     }
 }

@@ -47,7 +47,6 @@ class ManagementRoutesTest {
                         "/",
                         "/console/",
                         "/console/api/",
-                        
                         "/q/metrics",
                         "/q/metrics/",
                         "/q/health",

@@ -152,9 +152,11 @@ public final class Reply {
         }
     }
 
-    boolean hasBegun() { return response.headWritten(); }
+    boolean hasBegun() {
+        return response.headWritten();
+    }
 
-private boolean isOpen() {
+    private boolean isOpen() {
         return !isOver && !response.closed();
     }
 

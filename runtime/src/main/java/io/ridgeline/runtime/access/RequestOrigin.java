@@ -11,8 +11,7 @@ import java.util.function.Supplier;
 public final class RequestOrigin {
     private RequestOrigin() {}
 
-    /// {@return whether a request comes from a page of this port, or from no browser} Quarkus
-    /// grants every CORS preflight on the management port, so the browser stops nothing.
+    /// {@return whether a request comes from a page of this port, or from no browser}
     public static boolean isSameOrigin(HttpServerRequest request) {
         // Browsers send this header only to secure addresses. It survives a proxy that changes the
         // host.

@@ -102,8 +102,8 @@ public interface RidgelineConfig {
     /// The gRPC protocol of KurrentDB on the client port.
     Kurrentdb kurrentdb();
 
-/// The HTTP API on the management port.
-Http http();
+    /// The HTTP API on the management port.
+    Http http();
 
     /// Limits for requests and for what the node stores for clients.
     Limits limits();
@@ -240,19 +240,22 @@ Http http();
     }
 
     /// The HTTP API.
-interface Http {
-/// Whether this node serves the HTTP API below `/v1`.
-@WithDefault("true")
-boolean enabled();
+    interface Http {
+        /// Whether this node serves the HTTP API below `/v1`.
+        @WithDefault("true")
+        boolean enabled();
 
-/// Further host names at which the HTTP API answers while authentication is off, separated by commas. IP addresses, `localhost`, the advertised host and `ridgeline.console.hosts` always work.
-Optional<List<String>> hosts();
+        /// Further host names at which the HTTP API answers while authentication is off, separated
+        /// by commas. IP addresses, `localhost`, the advertised host and `ridgeline.console.hosts`
+        /// always work.
+        Optional<List<String>> hosts();
 
-/// The origins, such as `http://localhost:5173`, whose pages may read and subscribe without a token, separated by commas. They cannot write without one.
-Optional<List<String>> origins();
-}
+        /// The origins, such as `http://localhost:5173`, whose pages may read and subscribe without
+        /// a token, separated by commas. They cannot write without one.
+        Optional<List<String>> origins();
+    }
 
-/// The web console.
+    /// The web console.
     interface Console {
         /// Whether this node serves the console, and accepts certificate logins from the consoles
         /// of other nodes.
