@@ -25,6 +25,7 @@ import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -96,6 +97,29 @@ class ImportSourcesIT {
                             RecordedEvent::metadataText,
                             RecordedEvent::created)
                     .containsExactly("Paid", "300", "{\"by\":\"ann\"}", FakeKurrentDb.CREATED);
+        }
+    }
+
+    @Test
+    void theOrderOfKurrentDbIsKeptBetweenStreamsAndRuns() throws IOException {
+        try (FakeKurrentDb source = new FakeKurrentDb()) {
+            Random random = TestEnvironment.random(ImportSourcesIT.class);
+            List<UUID> ids = new ArrayList<>();
+            for (int run = 0; run < 2; run++) {
+                for (int i = 0; i < 300; i++) {
+                    ids.add(source.append("mixed-" + random.nextInt(20), "Happened", "{}"));
+                }
+                cli.json("import", "--from", "kurrentdb", source.url());
+            }
+
+            assertThat(client.read(Source.all()).streamPrefix("mixed-").ordered().stream())
+                    .extracting(RecordedEvent::id)
+                    .isEqualTo(ids);
+            assertThat(
+                            cli.json("import", "--from", "kurrentdb", "--unordered", source.url())
+                                    .get("duplicates")
+                                    .asInt())
+                    .isEqualTo(ids.size());
         }
     }
 

@@ -93,6 +93,12 @@ public final class ImportCommand extends ClientCommand {
     boolean renumbers;
 
     @Option(
+            names = "--unordered",
+            description =
+                    "For kurrentdb: keep only the order within each stream, not that of $$all, which is much faster.")
+    boolean isUnordered;
+
+    @Option(
             names = "--dry-run",
             description = "Change nothing; list all events that would be refused.")
     boolean dryRun;
@@ -107,6 +113,9 @@ public final class ImportCommand extends ClientCommand {
         Timestamps timestamps = times.ofFiles();
         if (!streamName.equals(CloudEventsSource.SUBJECT) && !"cloudevents".equals(from)) {
             throw usage("--stream-name needs --from cloudevents");
+        }
+        if (isUnordered && !"kurrentdb".equals(from)) {
+            throw usage("--unordered needs --from kurrentdb");
         }
         if (context.isEmpty()) {
             throw usage("--context must not be empty");
@@ -159,7 +168,8 @@ public final class ImportCommand extends ClientCommand {
                         batch,
                         server.timeout,
                         dryRun,
-                        !renumbers && !(source instanceof KurrentDbSource));
+                        !renumbers && !(source instanceof KurrentDbSource),
+                        source instanceof KurrentDbSource && !isUnordered && !dryRun);
         Importer.Result result;
         ImportCheck check;
         try (source;

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// Imports events. Those with the same partition key keep their order and share transactions. The
 /// grouping depends only on the input.
 ///
+/// To keep the order between partition keys, too, each transaction waits for the one before, whose
+/// ordinal the client then passes as its cause.
+///
 /// Skips events that already exist with the same id and content, even if an earlier import grouped
 /// them differently.
 public final class Importer {
@@ -35,9 +38,13 @@ public final class Importer {
     private static final long OPEN_BYTES_MAX = 16L * 1024 * 1024;
     private static final int EVENTS_PER_LOOK = 256;
 
+    /// The number of transactions in order that one lookup can show to be imported already.
+    private static final int IN_ORDER_TRANSACTIONS_MAX = 256;
+
     /// The type of the placeholders for events that an operator has hidden.
     private static final String SKIPPED_TYPE = "$skipped";
 
+    private final RidgelineClient client;
     private final String name;
     private final Settings settings;
     private final EventSource source;
@@ -56,6 +63,10 @@ public final class Importer {
     private final List<InputEvent> unchecked = new ArrayList<>();
 
     private final SequencedMap<String, Batch> open = new LinkedHashMap<>();
+
+    /// The transactions that are complete and must be sent in this order, before the open one.
+    private final List<Batch> inOrder = new ArrayList<>();
+
     private long uncheckedBytes;
     private long events;
     private long transactions;
@@ -70,8 +81,13 @@ public final class Importer {
     /// @param timeout that of the client
     /// @param dryRun whether to write nothing, and to go on after a refusal
     /// @param keepsVersions whether a stream whose first events are missing keeps its versions
+    /// @param keepsOrder whether the cluster order of the events is that of the input
     public record Settings(
-            int batchEvents, Duration timeout, boolean dryRun, boolean keepsVersions) {}
+            int batchEvents,
+            Duration timeout,
+            boolean dryRun,
+            boolean keepsVersions,
+            boolean keepsOrder) {}
 
     /// The result of an import.
     ///
@@ -98,6 +114,7 @@ public final class Importer {
             EventSource source,
             @Nullable ImportCheck check,
             LongConsumer look) {
+        this.client = client;
         this.name = name;
         this.settings = settings;
         this.source = source;
@@ -244,13 +261,17 @@ public final class Importer {
             uncheckedBytes += Batch.size(line);
         }
         Batch batch = open.get(line.partitionKey());
-        if (batch != null
-                && (batch.isFull(settings.batchEvents(), line) || batch.has(line.event().id()))) {
-            open.remove(line.partitionKey());
-            send(batch);
-            batch = null;
-        }
-        if (batch == null) {
+        boolean isFull =
+                batch != null
+                        && (batch.isFull(settings.batchEvents(), line)
+                                || batch.has(line.event().id()));
+        if (batch == null || isFull) {
+            if (settings.keepsOrder()) {
+                closeInOrder();
+            } else if (batch != null) {
+                open.remove(line.partitionKey());
+                send(batch);
+            }
             batch = new Batch(line.partitionKey());
             open.put(line.partitionKey(), batch);
         }
@@ -291,7 +312,36 @@ public final class Importer {
         return true;
     }
 
+    private void closeInOrder() throws InterruptedException {
+        inOrder.addAll(open.sequencedValues());
+        open.clear();
+        if (inOrder.size() >= IN_ORDER_TRANSACTIONS_MAX) {
+            sendInOrder();
+        }
+    }
+
+    /// If an earlier import has stored the last event, it has stored the others before it. Their
+    /// repeats need not wait for each other.
+    private void sendInOrder() throws InterruptedException {
+        if (inOrder.isEmpty()) {
+            return;
+        }
+        InputEvent last = inOrder.getLast().lines().getLast();
+        boolean isImported = client.get(last.event().id(), last.partitionKey()).isPresent();
+        for (Batch batch : inOrder) {
+            if (!isImported) {
+                sender.drain();
+            }
+            send(batch);
+        }
+        inOrder.clear();
+    }
+
     private void sendAll() throws InterruptedException {
+        if (settings.keepsOrder()) {
+            closeInOrder();
+            sendInOrder();
+        }
         for (Batch batch : open.sequencedValues()) {
             send(batch);
         }
