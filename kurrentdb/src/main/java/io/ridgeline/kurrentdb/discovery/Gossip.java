@@ -16,14 +16,21 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.topology.Member;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Lists the nodes of the cluster for clients that choose one.
 ///
-/// Every node accepts every call, but clients look for exactly one leader. So the node that is
-/// asked calls itself the leader, which spreads clients as evenly as they choose their seeds.
+/// Every node accepts every call, but clients look for exactly one leader. That is the node that
+/// coordinates the most partitions, which spares appends a hop. If coordinators are spread, it is
+/// the node that is asked, which spreads clients as evenly as they choose their seeds.
 public final class Gossip {
     private static final long TICKS_PER_MILLI = 10_000;
 
@@ -37,12 +44,11 @@ public final class Gossip {
             throw new RefusedException(node.isStopping() ? Refusal.stopping() : Refusal.starting());
         }
         NodeId self = running.self().node();
-        if (isCutOff(running)) {
+        NodeId leader = leaderOf(running);
+        if (leader == null) {
             throw RefusedException.of(
                     ErrorCode.QUORUM_UNAVAILABLE,
-                    "node "
-                            + self.name()
-                            + " reaches no coordinator of any partition; try another node");
+                    "node " + self.name() + " reaches no quorum; try another node");
         }
         // Unlike the advertised address, the one that the client has used works behind a proxy.
         EndPoint own = endPointOf(Objects.requireNonNullElse(call.authority(), ""));
@@ -57,7 +63,10 @@ public final class Gossip {
                         MemberInfo.newBuilder()
                                 .setInstanceId(idOf(each))
                                 .setTimeStamp(System.currentTimeMillis() * TICKS_PER_MILLI)
-                                .setState(isSelf ? VNodeState.Leader : VNodeState.Follower)
+                                .setState(
+                                        each.equals(leader)
+                                                ? VNodeState.Leader
+                                                : VNodeState.Follower)
                                 .setIsAlive(isSelf || running.isConnected(each))
                                 .setHttpEndPoint(address));
             }
@@ -65,14 +74,35 @@ public final class Gossip {
         call.send(cluster.build());
     }
 
-    private static boolean isCutOff(RunningNode running) {
-        return running.reachableMembers().size() <= running.members().size() / 2
-                && running.partitions().all().stream()
-                        .map(Partition::coordinator)
-                        .noneMatch(each ->
-                                each != null
-                                        && (each.equals(running.self().node())
-                                                || running.isConnected(each)));
+    /// {@return the leader; null if this node has no way to write, but others may have}
+    private static @Nullable NodeId leaderOf(RunningNode running) {
+        NodeId self = running.self().node();
+        Set<NodeId> reachable =
+                running.reachableMembers().stream().map(Member::node).collect(Collectors.toSet());
+        SortedMap<NodeId, Integer> coordinated = new TreeMap<>();
+        for (Partition partition : running.partitions().all()) {
+            NodeId coordinator = partition.coordinator();
+            if (coordinator != null
+                    && reachable.contains(coordinator)
+                    && (!coordinator.equals(self) || hasQuorum(partition, reachable))) {
+                coordinated.merge(coordinator, 1, Integer::sum);
+            }
+        }
+        if (coordinated.isEmpty()) {
+            // With a majority, a takeover is under way.
+            return reachable.size() > running.members().size() / 2 ? self : null;
+        }
+        Map.Entry<NodeId, Integer> most =
+                Collections.max(coordinated.entrySet(), Map.Entry.comparingByValue());
+        return 2 * coordinated.getOrDefault(self, 0) >= most.getValue()
+                        || running.clientAddress(most.getKey()).isEmpty()
+                ? self
+                : most.getKey();
+    }
+
+    private static boolean hasQuorum(Partition partition, Set<NodeId> reachable) {
+        return partition.replicas().stream().filter(reachable::contains).count()
+                >= partition.published().quorum().write();
     }
 
     private static Shared.UUID idOf(NodeId node) {

@@ -97,12 +97,12 @@ final class BatchedAppend implements AutoCloseable {
     ///
     /// @throws RefusedException if it is invalid, or late
     Write toWrite() {
-        if (write == null) {
-            throw Objects.requireNonNull(refusal);
-        } else if (deadline != null && deadline.isExpired()) {
+        if (deadline != null && deadline.isExpired()) {
             throw RefusedException.of(
                     ErrorCode.TIMEOUT,
                     "the deadline of the append had passed when it arrived; nothing was written. Allow more time, and check the clocks");
+        } else if (write == null) {
+            throw Objects.requireNonNull(refusal);
         }
         return write;
     }

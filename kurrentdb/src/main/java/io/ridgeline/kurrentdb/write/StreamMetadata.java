@@ -110,7 +110,9 @@ final class StreamMetadata {
     }
 
     private static long revision(JsonParser json) throws IOException {
-        if (json.currentToken() != JsonToken.VALUE_NUMBER_INT || json.getLongValue() < 0) {
+        if (json.currentToken() != JsonToken.VALUE_NUMBER_INT
+                || json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                || json.getLongValue() < 0) {
             throw RefusedException.invalid("$tb", "is " + json.getText() + ", expected a revision");
         }
         return json.getLongValue();

@@ -1,0 +1,50 @@
+package io.ridgeline.kurrentdb.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.ridgeline.runtime.refusal.RefusedException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StreamMetadataTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {}                                      | 0
+                    {"$tb": 7, "owner": "ann"}              | 7
+                    {"$tb": null, "$acl": null}             | 0
+                    {"own": {"$tb": 7, "$maxAge": 1}}       | 0
+                    {"$cacheControl": 10, "list": [{}, []]} | 0
+                    """)
+    void onlyKeysAtTheTopThatHaveAValueCount(String json, long truncateBefore) {
+        assertThat(StreamMetadata.truncateBefore(ByteString.copyFromUtf8(json)))
+                .isEqualTo(truncateBefore);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    ''                            | must be a JSON object
+                    []                            | must be a JSON object
+                    {"a":                         | must be a JSON object
+                    {} {"$acl": {}}               | more follows it
+                    {"$tb": -1}                   | expected a revision
+                    {"$tb": 1.5}                  | expected a revision
+                    {"$tb": "1"}                  | expected a revision
+                    {"$tb": 99999999999999999999} | expected a revision
+                    {"$acl": {}}                  | ridgeline user
+                    {"$maxAge": 1}                | ridgeline trim
+                    {"$maxCount": 1}              | ridgeline trim
+                    """)
+    void settingsThatWouldHaveNoEffectAreRefused(String json, String message) {
+        assertThatThrownBy(() -> StreamMetadata.truncateBefore(ByteString.copyFromUtf8(json)))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining(message);
+    }
+}
