@@ -240,18 +240,12 @@
       <version>${cloudevents.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- The protos of KurrentDB. -->
+    <!-- The Java client of KurrentDB, and its protos. -->
     <dependency>
       <groupId>io.kurrent</groupId>
       <artifactId>kurrentdb-client</artifactId>
       <version>${kurrentdb.version}</version>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
   </dependencies>
 

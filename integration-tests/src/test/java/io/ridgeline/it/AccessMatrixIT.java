@@ -54,6 +54,7 @@ import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.TestEnvironment;
+import io.ridgeline.it.wire.KurrentDbCalls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -118,6 +119,7 @@ class AccessMatrixIT {
         READERS_OF_THE_STREAM,
         WRITERS,
         WRITERS_OF_THE_STREAM,
+        TRIMMERS_OF_THE_STREAM,
         ANY_ROLE_FOR_THE_STREAM,
         OPERATORS,
         UNLIMITED_OPERATORS,
@@ -138,6 +140,7 @@ class AccessMatrixIT {
                 case READERS_OF_THE_STREAM -> reads && !caller.isLimited();
                 case WRITERS -> writes;
                 case WRITERS_OF_THE_STREAM -> writes && !caller.isLimited();
+                case TRIMMERS_OF_THE_STREAM -> caller.has("trimmer") && !caller.isLimited();
                 case OPERATORS -> caller.has("operator");
                 case UNLIMITED_OPERATORS -> operatesAll;
                 case BACKUPS -> operatesAll && reads;
@@ -363,6 +366,63 @@ class AccessMatrixIT {
         }
         assertThat(wrong).isEmpty();
         assertThat(unseen).as("rows without a method").isEmpty();
+    }
+
+    /// The node lists these methods in its features, not by reflection.
+    @Test
+    void eachMethodOfKurrentDbAdmitsItsCallersAndNoOthers() {
+        SortedMap<String, Audience> rows = new TreeMap<>();
+        put(rows, Audience.EVERYBODY, "serverfeatures", "getsupportedmethods");
+        put(rows, Audience.EVERYBODY, "gossip", "read");
+        put(rows, Audience.READERS_OF_THE_STREAM, "streams", "read");
+        put(rows, Audience.WRITERS_OF_THE_STREAM, "streams", "append batchappend");
+        put(rows, Audience.WRITERS_OF_THE_STREAM, "streamsservice", "appendsession");
+        put(rows, Audience.TRIMMERS_OF_THE_STREAM, "streams", "delete tombstone");
+        assertThat(KurrentDbCalls.methods(node.channel()))
+                .filteredOn(method -> !method.startsWith("persistentsubscriptions/"))
+                .containsExactlyInAnyOrderElementsOf(rows.keySet());
+
+        List<String> wrong = new ArrayList<>();
+        rows.forEach((method, audience) ->
+                compare(
+                        method,
+                        audience,
+                        caller -> {
+                            Status.Code code =
+                                    KurrentDbCalls.call(
+                                            channel(caller),
+                                            method,
+                                            "foreign-" + name(caller) + "-" + method);
+                            assertThat(code)
+                                    .as("%s by %s", method, caller)
+                                    .isIn(
+                                            Status.Code.OK,
+                                            Status.Code.UNAUTHENTICATED,
+                                            Status.Code.PERMISSION_DENIED);
+                            return code == Status.Code.OK;
+                        },
+                        wrong));
+        assertThat(wrong).isEmpty();
+    }
+
+    @Test
+    void metadataOfKurrentDbThatTruncatesIsWrittenOnlyByTrimmers() {
+        String stream = "foreign-truncated";
+        Channel writer = channel(add("writer", false));
+        KurrentDbCalls.append(writer, stream, "Happened", "{}");
+
+        assertThat(KurrentDbCalls.append(writer, "$$" + stream, "$metadata", "{\"$tb\":1}"))
+                .isEqualTo(Status.Code.PERMISSION_DENIED);
+        try (RidgelineClient client = client(admin)) {
+            assertThat(client.read(Source.stream("$$" + stream)).linearizable().stream()).isEmpty();
+        }
+        assertThat(
+                        KurrentDbCalls.append(
+                                channel(add("trimmer", false)),
+                                "$$" + stream,
+                                "$metadata",
+                                "{\"$tb\":1}"))
+                .isEqualTo(Status.Code.OK);
     }
 
     private static void compare(
