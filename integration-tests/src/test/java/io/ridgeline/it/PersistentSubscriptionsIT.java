@@ -13,6 +13,7 @@ import io.kurrent.dbclient.PersistentSubscription;
 import io.kurrent.dbclient.PersistentSubscriptionInfo;
 import io.kurrent.dbclient.PersistentSubscriptionListener;
 import io.kurrent.dbclient.PersistentSubscriptionToStreamInfo;
+import io.kurrent.dbclient.PersistentSubscriptionToStreamStats;
 import io.kurrent.dbclient.ResolvedEvent;
 import io.kurrent.dbclient.SubscriptionFilter;
 import io.kurrent.dbclient.UpdatePersistentSubscriptionToStreamOptions;
@@ -24,8 +25,10 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -289,6 +292,24 @@ class PersistentSubscriptionsIT {
         assertThat(kurrent.getInfoToStream("managed", "mail").join()).isEmpty();
         assertThatThrownBy(() -> kurrent.updateToStream("managed", "mail").join())
                 .hasMessageContaining("does not exist");
+    }
+
+    @Test
+    void theLagOfAStreamIsGivenInRevisions() {
+        append(Collections.nCopies(9, "lagging").toArray(String[]::new));
+        kurrent.createToStream(
+                        "lagging",
+                        "mail",
+                        CreatePersistentSubscriptionToStreamOptions.get().startFrom(3))
+                .join();
+
+        PersistentSubscriptionToStreamStats stats =
+                kurrent.getInfoToStream("lagging", "mail").join().orElseThrow().getStats();
+        assertThat(
+                        List.of(
+                                stats.getLastCheckpointedEventRevision(),
+                                stats.getLastKnownEventRevision()))
+                .containsExactly(Optional.of(2L), Optional.of(8L));
     }
 
     @Test

@@ -9,12 +9,9 @@ import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.ListReq;
 import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.ListResp;
 import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.ReplayParkedReq;
 import io.kurrent.dbclient.proto.shared.Shared.Empty;
-import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.CreateGroupRequest;
 import io.ridgeline.api.v1.DeleteGroupRequest;
-import io.ridgeline.api.v1.Direction;
-import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetGroupRequest;
 import io.ridgeline.api.v1.GroupDefinition;
 import io.ridgeline.api.v1.GroupStart;
@@ -25,16 +22,13 @@ import io.ridgeline.api.v1.ListParkedStreamsRequest;
 import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.ParkedSelection;
 import io.ridgeline.api.v1.ParkedStream;
-import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.RetryParkedStreamsRequest;
 import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.event.Filters;
 import io.ridgeline.kurrentdb.event.StreamName;
 import io.ridgeline.runtime.refusal.RefusedException;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 
 /// Serves the calls that create, change, show and delete persistent subscriptions.
 public final class SubscriptionCommands {
@@ -112,24 +106,12 @@ public final class SubscriptionCommands {
 
     /// {@return the ordinal of the last event below a revision; −1 if there is none}
     private long lastOrdinalBefore(String stream, long revision) {
-        if (revision == 0) {
-            return -1;
-        }
-        ReadStreamRequest read =
-                ReadStreamRequest.newBuilder()
-                        .setStream(stream)
-                        .setFromVersion(revision - 1)
-                        .setDirection(Direction.BACKWARD)
-                        .setLimit(1)
-                        .setConsistency(Consistency.LINEARIZABLE)
-                        .build();
-        List<RecordedEvent> found = new ArrayList<>();
-        call.store()
-                .relay(
-                        EventStoreGrpc.getReadStreamMethod(),
-                        () -> found.isEmpty() ? read : null,
-                        page -> found.addAll(page.getEventsList()));
-        return found.isEmpty() ? -1 : found.getFirst().getOrdinal();
+        return revision == 0
+                ? -1
+                : new SubscriptionProgress(call)
+                        .lastUpTo(stream, revision - 1)
+                        .map(RecordedEvent::getOrdinal)
+                        .orElse(-1L);
     }
 
     private static GroupStart atEnd() {
@@ -183,19 +165,18 @@ public final class SubscriptionCommands {
     /// Serves `GetInfo`.
     public void getInfo() {
         GetInfoReq.Options options = call.request(GetInfoReq.parser()).getOptions();
-        GroupStatus group =
-                status(
-                        SubscriptionName.of(
-                                options.hasAll(),
-                                options.getStreamIdentifier(),
-                                options.getGroupName()));
-        call.send(
+        SubscriptionName name =
+                SubscriptionName.of(
+                        options.hasAll(), options.getStreamIdentifier(), options.getGroupName());
+        GroupStatus group = status(name);
+        GetInfoResp.Builder response =
                 GetInfoResp.newBuilder()
-                        .setSubscriptionInfo(SubscriptionSettings.of(group).describe(group))
-                        .build());
+                        .setSubscriptionInfo(SubscriptionSettings.of(group).describe(group));
+        new SubscriptionProgress(call).describe(name, group, response.getSubscriptionInfoBuilder());
+        call.send(response.build());
     }
 
-    /// Serves `List`. Consumers are not listed.
+    /// Serves `List`. It leaves out the consumers, and the positions that need reads.
     public void list() {
         ListReq.Options options = call.request(ListReq.parser()).getOptions();
         ListReq.StreamOption wanted = options.getListForStream();
