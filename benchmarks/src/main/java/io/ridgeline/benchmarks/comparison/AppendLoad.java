@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Writes to a cluster from this process, so that the client stays warm between measurements. As in
 /// `ridgeline bench append`, each caller sends its next request when it gets an answer.
 final class AppendLoad implements AutoCloseable {
-    private static final int STREAMS = 1_000;
-    private static final int EVENT_BYTES = 256;
+    static final int STREAMS = 1_000;
+    static final int EVENT_BYTES = 256;
 
     private final RidgelineCluster cluster;
     private final RidgelineClient client;
@@ -42,8 +42,8 @@ final class AppendLoad implements AutoCloseable {
                 .event(EventData.of("Measured", "", data));
     }
 
-    private Measurement measure(
-            int callers, Duration duration, Supplier<CompletableFuture<?>> request)
+    /// Measures any kind of request.
+    Measurement measure(int callers, Duration duration, Supplier<CompletableFuture<?>> request)
             throws IOException {
         double cpuSeconds = cluster.cpuSeconds();
         long began = System.nanoTime();

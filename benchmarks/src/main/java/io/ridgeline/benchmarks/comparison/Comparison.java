@@ -52,6 +52,8 @@ public final class Comparison implements Callable<Integer> {
                     List.of("--seconds", "--previous"),
                     "--groups",
                     List.of("--seconds"),
+                    "--http",
+                    List.of("--seconds", "--warm-up"),
                     "--searches",
                     List.of("--in-postgres"),
                     "--commands",
@@ -164,6 +166,11 @@ public final class Comparison implements Callable<Integer> {
     boolean onlyGroups;
 
     @Option(
+            names = "--http",
+            description = "Only compare appends over HTTP with the Java client. Prints a table.")
+    boolean onlyHttp;
+
+    @Option(
             names = "--previous",
             paramLabel = "CHECKOUT",
             description =
@@ -223,6 +230,10 @@ public final class Comparison implements Callable<Integer> {
         if (onlyGroups) {
             inNewFolder((_, folder) ->
                     System.out.print(new GroupsTable(root, folder, seconds).measure()));
+        }
+        if (onlyHttp) {
+            inNewFolder((_, folder) ->
+                    System.out.print(HttpTable.measure(root, folder, seconds, warmUpSeconds)));
         }
         if (onlyOrder) {
             inNewFolder((_, folder) ->

@@ -101,6 +101,11 @@ final class RidgelineCluster implements RatedContender {
         return nodes.stream().map(RidgelineCluster::address).collect(Collectors.joining(","));
     }
 
+    /// {@return the HTTP port of the first node}
+    int managementPort() {
+        return nodes.getFirst().get("managementPort").asInt();
+    }
+
     /// {@return the address of the node with a name}
     String server(String name) {
         return address(

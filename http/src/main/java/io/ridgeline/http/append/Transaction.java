@@ -1,5 +1,6 @@
 package io.ridgeline.http.append;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendAcrossResponse;
@@ -100,10 +101,8 @@ final class Transaction {
                         .setType(event.type())
                         .setContentType(event.contentType())
                         // The event returns copies.
-                        .setData(com.google.protobuf.UnsafeByteOperations.unsafeWrap(event.data()))
-                        .setMetadata(
-                                com.google.protobuf.UnsafeByteOperations.unsafeWrap(
-                                        event.metadata()))
+                        .setData(UnsafeByteOperations.unsafeWrap(event.data()))
+                        .setMetadata(UnsafeByteOperations.unsafeWrap(event.metadata()))
                         .setSchemaId(event.schemaId());
         event.tags()
                 .forEach(tag ->

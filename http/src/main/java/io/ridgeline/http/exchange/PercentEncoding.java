@@ -1,6 +1,7 @@
 package io.ridgeline.http.exchange;
 
 import io.ridgeline.admin.json.JsonText;
+import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -39,6 +40,6 @@ public final class PercentEncoding {
 
     /// {@return a text as one segment of a path}
     public static String encode(String text) {
-        return java.net.URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 }

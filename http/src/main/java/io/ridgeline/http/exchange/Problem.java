@@ -1,5 +1,6 @@
 package io.ridgeline.http.exchange;
 
+import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.ErrorCode;
@@ -36,7 +37,7 @@ public final class Problem extends RuntimeException {
     public static Problem of(Throwable failure) {
         return switch (failure) {
             case Problem problem -> problem;
-            case io.grpc.StatusRuntimeException _ -> new Problem(Refusal.from(failure));
+            case StatusRuntimeException _ -> new Problem(Refusal.from(failure));
             default -> {
                 LOG.error("internal error in the HTTP API", failure);
                 yield new Problem(

@@ -1,5 +1,6 @@
 package io.ridgeline.http.exchange;
 
+import io.netty.handler.codec.http2.Http2Error;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.ErrorCode;
 import io.vertx.core.Context;
@@ -27,6 +28,7 @@ public final class Reply {
     private final TransferLimiter limiter;
     private boolean isEventStream;
     private boolean isOver;
+    private boolean isReset;
 
     /// @param limiter limits the bytes that the client has not taken yet
     public Reply(HttpServerRequest request, Context context, TransferLimiter limiter) {
@@ -86,10 +88,8 @@ public final class Reply {
             return;
         }
         isOver = true;
-        if (!response.headWritten() && hasUnreadBody()) {
-            if (request.version() != HttpVersion.HTTP_2) {
-                header(HttpHeaders.CONNECTION, "close");
-            }
+        if (request.version() != HttpVersion.HTTP_2 && !response.headWritten() && hasUnreadBody()) {
+            header(HttpHeaders.CONNECTION, "close");
             context.owner()
                     .setTimer(
                             LINGER_MILLIS,
@@ -99,7 +99,9 @@ public final class Reply {
                                 }
                             });
         }
-        request.resume();
+        if (!request.isEnded()) {
+            request.resume();
+        }
         limit(part, response.end(Buffer.buffer(part)));
     }
 
@@ -142,10 +144,10 @@ public final class Reply {
     /// Breaks the response off, and drops the bytes that the client has not taken.
     void abort() {
         isOver = true;
-        if (request.version() == HttpVersion.HTTP_2
-                && !response.ended()
-                && !response.writeQueueFull()) {
-            response.reset(io.netty.handler.codec.http2.Http2Error.INTERNAL_ERROR.code());
+        if (request.version() == HttpVersion.HTTP_2 && !response.ended() && !isReset) {
+            // The other requests of the connection go on, unless this does not free the bytes.
+            isReset = true;
+            response.reset(Http2Error.INTERNAL_ERROR.code());
         } else {
             // Vert.x would first wait for the client to take everything.
             var _ = ((ConnectionBase) request.connection()).channelHandlerContext().close();
