@@ -103,7 +103,7 @@ public final class HttpApi {
                                 .map(RunningNode::clusterId)
                                 .filter(id -> !id.isEmpty())
                                 .map(UUID::fromString));
-        routes.addAll(new AppendRoutes(AppendLimits.of(config), places).routes());
+        routes.addAll(new AppendRoutes(config, places).routes());
         routes.addAll(new ReadRoutes(places).routes());
         routes.add(new ListRoute(clients).route());
         routes.addAll(new GroupRoutes(memory.share(MemoryUse.GROUPS)).routes());
@@ -139,12 +139,11 @@ public final class HttpApi {
     /// Precedes the calls, so that a stranger's body takes no memory.
     private Exchange.Login logIn(HttpServerRequest request, Credentials credentials, Reply reply) {
         String address = request.remoteAddress().hostAddress();
+        Caller caller = new Caller(credentials, address);
         return switch (access.authenticate(credentials)) {
             case Authentication.Accepted(User user) ->
                     new Exchange.Login(
-                            user.name(),
-                            credentials,
-                            new DetachedChannel(local.channel(new Caller(credentials, address))));
+                            user.name(), caller, new DetachedChannel(local.channel(caller)));
             case Authentication.Unavailable(String reason) -> {
                 if (MediaTypes.EVENT_STREAM.equals(request.getHeader(HttpHeaders.ACCEPT))) {
                     reply.type(MediaTypes.EVENT_STREAM);

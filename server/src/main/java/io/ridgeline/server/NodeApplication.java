@@ -63,6 +63,9 @@ public final class NodeApplication implements QuarkusApplication {
                             + ":"
                             + port
                             + (isEncrypted ? " (gRPC with TLS)" : " (gRPC)"));
+            if (node.configuration().values().http().enabled()) {
+                System.out.println("  HTTP API     " + management + "/v1/events");
+            }
             if (node.configuration().values().console().enabled()) {
                 System.out.println("  console      " + management + "/console/");
             }

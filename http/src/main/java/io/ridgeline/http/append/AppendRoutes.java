@@ -1,5 +1,7 @@
 package io.ridgeline.http.append;
 
+import io.ridgeline.runtime.config.RidgelineConfig;
+
 import io.netty.buffer.ByteBuf;
 import io.ridgeline.api.v1.Trim;
 import io.ridgeline.client.EventData;
@@ -25,10 +27,12 @@ import java.util.List;
 public final class AppendRoutes {
     private final EventBodies bodies;
     private final Places places;
+    private final AppendBatcher batcher;
 
-    /// @param limits those of the store, from which the limits of bodies follow
-    public AppendRoutes(AppendLimits limits, Places places) {
-        this.bodies = new EventBodies(limits);
+    /// @param config has the limits of the store, from which those of bodies follow
+public AppendRoutes(RidgelineConfig config, Places places) {
+ bodies = new EventBodies(AppendLimits.of(config));
+ batcher = new AppendBatcher(config.limits().callAppends());
         this.places = places;
     }
 
@@ -44,7 +48,7 @@ public final class AppendRoutes {
                         HttpMethod.DELETE,
                         "/v1/streams/{stream}",
                         List.of("expect", "partitionKey", "upToVersion", "keepLast", "tombstone"),
-                        AppendRoutes::delete),
+                        this::delete),
                 new Route(
                         HttpMethod.PUT,
                         "/v1/streams/{stream}/metadata",
@@ -98,7 +102,7 @@ public final class AppendRoutes {
                 .onSuccess(result -> tagged(exchange, result).send(204));
     }
 
-    private static Future<?> delete(Exchange exchange) {
+    private Future<?> delete(Exchange exchange) {
         StreamAddress target = StreamAddress.of(exchange);
         Transaction transaction = onStream(exchange, target);
         Parameters parameters = exchange.parameters();
@@ -126,19 +130,19 @@ public final class AppendRoutes {
                 .onSuccess(_ -> exchange.reply().send(204));
     }
 
-    private static Transaction onStream(Exchange exchange, StreamAddress target) {
-        Transaction transaction = new Transaction(exchange);
+    private Transaction onStream(Exchange exchange, StreamAddress target) {
+        Transaction transaction = new Transaction(exchange, batcher);
         Conditions.addOfStream(exchange, target, transaction);
         return transaction;
     }
 
-    private static Transaction withoutStream(Exchange exchange) {
+    private Transaction withoutStream(Exchange exchange) {
         if (Conditions.areInHeaders(exchange)) {
             throw Problem.invalid(
                     "If-Match",
                     "only a URL with a stream has a version; use the conditions of /v1/transactions");
         }
-        return new Transaction(exchange);
+        return new Transaction(exchange, batcher);
     }
 
     private static Reply tagged(Exchange exchange, Transaction.Result result) {

@@ -33,6 +33,7 @@ import java.util.UUID;
 final class Transaction {
 
     private final Exchange exchange;
+    private final AppendBatcher batcher;
     private final RequestIds ids;
     private final Map<String, AppendRequest.Builder> parts = new LinkedHashMap<>();
     private final List<UUID> eventIds = new ArrayList<>();
@@ -75,8 +76,9 @@ final class Transaction {
         }
     }
 
-    Transaction(Exchange exchange) {
+    Transaction(Exchange exchange, AppendBatcher batcher) {
         this.exchange = exchange;
+        this.batcher = batcher;
         ids = new RequestIds(exchange);
     }
 
@@ -121,10 +123,7 @@ final class Transaction {
         List<String> keys = requests.stream().map(AppendRequest::getPartitionKey).toList();
         Future<List<AppendResponse>> responses =
                 requests.size() == 1
-                        ? exchange.call(
-                                        EventStoreGrpc.getAppendMethod(),
-                                        traced(requests.getFirst()))
-                                .map(List::of)
+                        ? batcher.send(exchange, traced(requests.getFirst())).map(List::of)
                         : exchange.call(
                                         EventStoreGrpc.getAppendAcrossMethod(),
                                         AppendAcrossRequest.newBuilder()

@@ -6,7 +6,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.ridgeline.runtime.access.Credentials;
+import io.ridgeline.runtime.access.Caller;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -25,7 +25,7 @@ public final class Exchange {
     /// The user of a request.
     ///
     /// @param api makes calls with the rights of that user
-    public record Login(String user, Credentials credentials, Channel api) {}
+    public record Login(String user, Caller caller, Channel api) {}
 
     /// The means to receive bodies, which all requests share.
     ///

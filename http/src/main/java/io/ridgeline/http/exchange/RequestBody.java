@@ -1,5 +1,7 @@
 package io.ridgeline.http.exchange;
 
+import io.netty.buffer.Unpooled;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.ridgeline.api.v1.ErrorCode;
@@ -36,13 +38,14 @@ public final class RequestBody {
     }
 
     private final Limit limit;
+private final long declaredLength;
     private final TransferLimiter.Transfer transfer;
     private final Promise<ByteBuf> received = Promise.promise();
-    private final ByteBuf bytes;
+    private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
+private int length;
 
-    private RequestBody(Exchange exchange, TransferLimiter limiter, Limit limit) {
-        this.limit = limit;
-        bytes = ByteBufAllocator.DEFAULT.directBuffer(0, limit.bytes());
+    private RequestBody(Exchange exchange, TransferLimiter limiter, Limit limit, long declaredLength) { this.limit = limit; this.declaredLength = declaredLength;
+        
         transfer = limiter.begin(problem -> exchange.execute(() -> received.tryFail(problem)));
     }
 
@@ -64,12 +67,11 @@ public final class RequestBody {
                             "is '" + encoding + "'; send the body uncompressed"));
         }
         String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
-        if (length != null
-                && Parameters.wholeNumber("Content-Length", length, Long.MAX_VALUE)
-                        > limit.bytes()) {
+        long declared = length == null ? -1 : Parameters.wholeNumber("Content-Length", length, Long.MAX_VALUE);
+if (declared > limit.bytes()) {
             throw tooLarge(limit);
         }
-        RequestBody body = new RequestBody(exchange, limiter, limit);
+        RequestBody body = new RequestBody(exchange, limiter, limit, declared);
         Runnable cutOff =
                 () -> {
                     if (!body.received.future().isComplete()) {
@@ -111,12 +113,19 @@ public final class RequestBody {
     private void add(Buffer chunk) {
         if (received.future().isComplete()) {
             return;
-        } else if (chunk.length() > bytes.maxWritableBytes()) {
+        } else if (chunk.length() > limit.bytes() - length) {
             received.fail(tooLarge(limit));
             return;
         }
         int capacity = bytes.capacity();
-        bytes.writeBytes(chunk.getBytes());
+        length += chunk.length();
+if (length == declaredLength && capacity == 0 && length <= PARSED_INLINE_BYTES_MAX) {
+ // The whole body is here, and is parsed at once.
+ bytes = Unpooled.wrappedBuffer(chunk.getBytes());
+} else {
+ bytes = capacity == 0 ? ByteBufAllocator.DEFAULT.directBuffer(Math.max(1, length), limit.bytes()) : bytes;
+ bytes.writeBytes(chunk.getBytes());
+}
         if (!transfer.add(bytes.capacity() - capacity)) {
             received.fail(new Problem(RequestLimiter.overloaded()));
         }

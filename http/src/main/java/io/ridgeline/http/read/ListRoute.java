@@ -72,7 +72,7 @@ public final class ListRoute {
         }
         try {
             return clients.use(
-                    login.credentials(),
+                    login.caller().credentials(),
                     client -> json(client.streams(request.getPrefix(), token, request.getLimit())));
         } catch (RidgelineException | ConsoleError e) {
             throw new Problem(

@@ -22,6 +22,7 @@ public final class Places {
     private static final String ORDINAL_SEPARATOR = "~";
 
     private final Supplier<Optional<UUID>> cluster;
+private volatile Optional<UUID> knownCluster = Optional.empty();
 
     /// @param cluster returns the id of the cluster, once it is known
     public Places(Supplier<Optional<UUID>> cluster) {
@@ -33,9 +34,10 @@ public final class Places {
         var places =
                 PositionCodec.decode(Position.newBuilder().addAllPartitions(partitions).build())
                         .partitions();
-        boolean isOfQuery = partitions.size() == 1 && partitions.getFirst().hasKeyHash();
+        if (knownCluster.isEmpty()) { knownCluster = cluster.get(); }
+boolean isOfQuery = partitions.size() == 1 && partitions.getFirst().hasKeyHash();
         return new io.ridgeline.client.Position(
-                        cluster.get().orElse(null),
+                        knownCluster.orElse(null),
                         isOfQuery
                                 ? new QueriedPlaces(places, partitions.getFirst().getKeyHash())
                                 : places)

@@ -264,7 +264,9 @@ public final class Node implements AutoCloseable {
         }
 
         /// Sets the client port, which is random by default.
-        public Launcher port(int wanted) {
+        public Launcher managementPort(int wanted) { managementPort = wanted; return this; }
+
+public Launcher port(int wanted) {
             port = wanted;
             return this;
         }
@@ -333,7 +335,7 @@ public final class Node implements AutoCloseable {
         private Command command(String verb) {
             List<String> arguments = new ArrayList<>();
             arguments.addAll(List.of(verb, "--json", "--data", data.toString()));
-            arguments.addAll(List.of("--port", Integer.toString(port), "--management-port", "0"));
+            arguments.addAll(List.of("--port", Integer.toString(port), "--management-port", Integer.toString(managementPort)));
             arguments.addAll(options);
             Command command =
                     checkout == null
