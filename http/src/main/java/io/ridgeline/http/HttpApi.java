@@ -20,7 +20,6 @@ import io.ridgeline.runtime.access.Caller;
 import io.ridgeline.runtime.access.Credentials;
 import io.ridgeline.runtime.access.RequestOrigin;
 import io.ridgeline.runtime.access.User;
-import io.ridgeline.runtime.append.message.AppendLimits;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.local.LocalApi;
@@ -49,7 +48,7 @@ import java.util.stream.Stream;
 /// route makes check the rights.
 @Singleton
 public final class HttpApi {
-    private static final String DOCUMENT = "openapi.yaml";
+    private static final String DOCUMENT = "openapi.json";
     private static final long LIMITS_INTERVAL_MILLIS = 500;
 
     private final AccessControl access;
@@ -192,7 +191,6 @@ public final class HttpApi {
                             }
                         },
                         false)
-                .onSuccess(
-                        document -> exchange.reply().type("application/yaml").send(200, document));
+                .onSuccess(document -> exchange.reply().type(MediaTypes.JSON).send(200, document));
     }
 }

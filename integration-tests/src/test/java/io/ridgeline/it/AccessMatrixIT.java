@@ -24,6 +24,7 @@ import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.restassured.RestAssured;
+import io.restassured.specification.RequestSpecification;
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AwaitGroupRequest;
@@ -54,9 +55,11 @@ import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.TestEnvironment;
+import io.ridgeline.it.wire.Http;
 import io.ridgeline.it.wire.KurrentDbCalls;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -609,6 +612,145 @@ class AccessMatrixIT {
                     + lines.dropWhile(line -> line.contains("\"live\":false"))
                             .findFirst()
                             .orElse("");
+        }
+    }
+
+    /// `OpenApiTest` shows that the document has all operations.
+    @Test
+    void eachOperationOfTheHttpApiAdmitsItsCallersAndNoOthers() {
+        SortedMap<String, Audience> rows = new TreeMap<>();
+        put(rows, Audience.ALL_USERS, "", "getOpenApi fetchBatch acknowledgeBatch leaveGroup");
+        put(rows, Audience.OPERATORS, "", "listStreams");
+        put(rows, Audience.READERS, "", "readKey readAll getEvent");
+        put(
+                rows,
+                Audience.READERS_OF_THE_STREAM,
+                "",
+                "readStream getStreamVersion getStreamMetadata joinGroup");
+        put(
+                rows,
+                Audience.WRITERS_OF_THE_STREAM,
+                "",
+                "appendToStream appendEvents appendTransaction putStreamMetadata");
+        put(rows, Audience.TRIMMERS_OF_THE_STREAM, "", "trimStream");
+        put(rows, Audience.ANY_ROLE_FOR_THE_STREAM, "", "createGroup");
+        String event = "{'stream':'foreign-http','type':'Happened'}";
+        Map<String, String> bodies =
+                Map.of(
+                        "appendToStream",
+                        event,
+                        "appendEvents",
+                        event,
+                        "appendTransaction",
+                        "{'events':[" + event + "]}",
+                        "putStreamMetadata",
+                        "{}",
+                        "createGroup",
+                        "{'stream':'foreign-http'}",
+                        "joinGroup",
+                        "{'timeoutSeconds':1}",
+                        "acknowledgeBatch",
+                        "{'batch':'1'}");
+        Http http = new Http(node.managementPort());
+        Http.json(
+                as(admin, http.with("{'stream':'foreign-http'}")).put("/groups/foreign-http"), 200);
+        List<String> wrong = new ArrayList<>();
+        Http.json(as(admin, http.given()).get("/openapi.json"), 200)
+                .get("paths")
+                .properties()
+                .forEach(path ->
+                        path.getValue()
+                                .properties()
+                                .forEach(operation -> {
+                                    if (operation.getValue().isObject()) {
+                                        String name =
+                                                operation.getValue().get("operationId").asText();
+                                        String url =
+                                                path.getKey()
+                                                        .substring("/v1".length())
+                                                        .replace("{id}", foreign.id().toString())
+                                                        .replaceAll("\\{\\w+}", "foreign-http");
+                                        compare(
+                                                name,
+                                                Objects.requireNonNull(
+                                                        rows.remove("/" + name),
+                                                        "add a row for " + name),
+                                                caller -> {
+                                                    int status =
+                                                            as(
+                                                                            caller,
+                                                                            http.with(
+                                                                                    bodies
+                                                                                            .getOrDefault(
+                                                                                                    name,
+                                                                                                    "")))
+                                                                    .request(
+                                                                            operation.getKey(), url)
+                                                                    .statusCode();
+                                                    assertThat(status)
+                                                            .as("%s by %s", name, caller)
+                                                            .isIn(
+                                                                    200, 201, 204, 401, 403, 404,
+                                                                    409);
+                                                    return status != 401 && status != 403;
+                                                },
+                                                wrong);
+                                    }
+                                }));
+        assertThat(wrong).isEmpty();
+        assertThat(rows).isEmpty();
+    }
+
+    private static RequestSpecification as(Caller caller, RequestSpecification request) {
+        return caller.token().isEmpty()
+                ? request
+                : request.header("Authorization", "Bearer " + caller.token());
+    }
+
+    @Test
+    void overHttpMembersPagesAndSubscriptionsDependOnTheirLogin() throws IOException {
+        Http http = new Http(node.managementPort());
+        Caller reader = add("reader", false);
+        String member =
+                "/groups/others/members/"
+                        + Http.json(as(reader, http.given()).post("/groups/others/members"), 201)
+                                .get("member")
+                                .asText();
+        Http.problem(as(admin, http.given()).delete(member), 409, "ASSIGNMENT_LOST");
+        as(reader, http.given()).delete(member).then().statusCode(204);
+        assertThat(
+                        Http.types(
+                                Http.json(
+                                        as(add("reader", true), http.given())
+                                                .get("/events?prefix=foreign"),
+                                        200)))
+                .isEmpty();
+
+        String page = "https://other.test";
+        http.given()
+                .headers("Origin", page, "Access-Control-Request-Method", "POST")
+                .options("/events")
+                .then()
+                .statusCode(204);
+        http.given().header("Origin", page).get("/events").then().statusCode(403);
+        as(reader, http.given())
+                .headers("Origin", page, "Host", "any.test")
+                .get("/events")
+                .then()
+                .statusCode(200)
+                .header("Access-Control-Allow-Origin", page);
+
+        try (Socket socket =
+                        http.open(
+                                "GET",
+                                "/events?from=end",
+                                "Accept: text/event-stream",
+                                "Authorization: Bearer " + reader.token());
+                RidgelineClient client = client(admin)) {
+            Http.linesUntil(socket, "caught-up");
+            client.users().remove(name(reader));
+            assertThat(Http.linesUntil(socket, "the login of this call has ended"))
+                    .contains("event: problem");
         }
     }
 

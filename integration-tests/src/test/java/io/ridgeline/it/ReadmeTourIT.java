@@ -25,19 +25,19 @@ class ReadmeTourIT {
         Path folder = folderWithScript("readme");
         int port = FreePorts.tcp();
         String server = "localhost:" + port;
-        Command start =
-                readme(folder, "start")
+        int httpPort = FreePorts.tcp();
+Command start = readme(folder, "start", httpPort)
                         .with("RIDGELINE_PORT", Integer.toString(port))
-                        .with("RIDGELINE_MANAGEMENT_PORT", Integer.toString(FreePorts.tcp()));
-        Command status = Command.ridgeline(folder, "status").with("RIDGELINE_SERVER", server);
+                        .with("RIDGELINE_MANAGEMENT_PORT", Integer.toString(httpPort));
+Command status = Command.ridgeline(folder, "status").with("RIDGELINE_SERVER", server);
         try (Command.Running node = start.start()) {
             Awaitility.await("a ready node")
                     .atMost(Duration.ofMinutes(2))
                     .until(() -> status.run().exit() == 0 || !node.process().isAlive());
             Outcome outcome =
-                    readme(folder, "append-and-read").with("RIDGELINE_SERVER", server).run();
+                    readme(folder, "append-and-read", httpPort).with("RIDGELINE_SERVER", server).run();
             assertThat(outcome.exit()).as("%s%n%s", outcome, node.err()).isZero();
-            assertThat(outcome.out()).contains("appended: order-1 @0", "order-1 @0  OrderPlaced");
+            assertThat(outcome.out()).contains("\"lastVersion\":0", "\"data\":{\"total\": 12}", "order-1 @0  OrderPlaced");
         }
     }
 
@@ -62,9 +62,9 @@ class ReadmeTourIT {
         assertThat(outcome.out()).endsWith("tour: done\n");
     }
 
-    private static Command readme(Path folder, String block) {
+    private static Command readme(Path folder, String block, int httpPort) {
         String commands = CodeBlock.of(TestEnvironment.root().resolve("README.md"), "sh " + block);
-        return Command.of(folder, "bash", "-e", "-c", commands);
+        return Command.of(folder, "bash", "-e", "-c", commands.replace("localhost:9000", "localhost:" + httpPort));
     }
 
     private static Path folderWithScript(String name) throws IOException {

@@ -149,6 +149,21 @@ class ArchitectureTest {
                     .onlyHaveDependentClassesThat()
                     .resideOutsideOfPackage("io.ridgeline.console..");
 
+    /// Everything else goes through the gRPC API, with its rights and limits.
+    @ArchTest
+    static final ArchRule theHttpApiNeitherReadsNorAppendsByItself =
+            noClasses()
+                    .that()
+                    .resideInAPackage("io.ridgeline.http..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(
+                            "io.ridgeline.runtime.append",
+                            "io.ridgeline.runtime.read..",
+                            "io.ridgeline.runtime.subscribe..",
+                            "io.ridgeline.runtime.group..",
+                            "io.ridgeline.runtime.shard..");
+
     @ArchTest
     static final ArchRule nothingDependsOnTheServer =
             noClasses()

@@ -137,12 +137,13 @@ final class TextReader extends Reader {
     /// Forgets the text before a character.
     void release(long before) {
         releasedOffset = before;
-        int released = (int) (before - keptOffset);
+        // After a failed read, the parser reports a place beyond the text.
+int released = (int) Math.min(before - keptOffset, keptCount);
         // Copying after every event would move the same text repeatedly.
         if (released > kept.length / 2) {
             keptCount -= released;
             System.arraycopy(kept, released, kept, 0, keptCount);
-            keptOffset = before;
+            keptOffset += released;
         }
     }
 

@@ -43,10 +43,12 @@ final class AppendBatcher {
 
     private final int batchAppendsMax;
 
-/// @param callAppendsMax the number of appends that the node accepts in one message
-AppendBatcher(int callAppendsMax) { batchAppendsMax = Math.min(BATCH_APPENDS_MAX, callAppendsMax); }
+    /// @param callAppendsMax the number of appends that the node accepts in one message
+    AppendBatcher(int callAppendsMax) {
+        batchAppendsMax = Math.min(BATCH_APPENDS_MAX, callAppendsMax);
+    }
 
-private record Key(Thread eventLoop, Caller caller) {}
+    private record Key(Thread eventLoop, Caller caller) {}
 
     /// {@return the result of an append}
     Future<AppendResponse> send(Exchange exchange, AppendRequest request) {

@@ -1,7 +1,5 @@
 package io.ridgeline.http.append;
 
-import io.ridgeline.runtime.config.RidgelineConfig;
-
 import io.netty.buffer.ByteBuf;
 import io.ridgeline.api.v1.Trim;
 import io.ridgeline.client.EventData;
@@ -18,6 +16,7 @@ import io.ridgeline.http.exchange.Route;
 import io.ridgeline.http.selection.Places;
 import io.ridgeline.http.selection.StreamAddress;
 import io.ridgeline.runtime.append.message.AppendLimits;
+import io.ridgeline.runtime.config.RidgelineConfig;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -30,9 +29,9 @@ public final class AppendRoutes {
     private final AppendBatcher batcher;
 
     /// @param config has the limits of the store, from which those of bodies follow
-public AppendRoutes(RidgelineConfig config, Places places) {
- bodies = new EventBodies(AppendLimits.of(config));
- batcher = new AppendBatcher(config.limits().callAppends());
+    public AppendRoutes(RidgelineConfig config, Places places) {
+        bodies = new EventBodies(AppendLimits.of(config));
+        batcher = new AppendBatcher(config.limits().callAppends());
         this.places = places;
     }
 

@@ -37,9 +37,11 @@ public final class MediaTypes {
 
     /// {@return a type in lower case and without its parameters; empty for none}
     public static String withoutParameters(@Nullable String type) {
-        if (type == null) { return ""; }
-int end = type.indexOf(';');
-return (end < 0 ? type : type.substring(0, end)).strip().toLowerCase(Locale.ROOT);
+        if (type == null) {
+            return "";
+        }
+        int end = type.indexOf(';');
+        return (end < 0 ? type : type.substring(0, end)).strip().toLowerCase(Locale.ROOT);
     }
 
     /// {@return the type that a request prefers, by RFC 9110, section 12.5.1} Of those with the

@@ -1,9 +1,8 @@
 package io.ridgeline.http.exchange;
 
-import io.netty.buffer.Unpooled;
-
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.runtime.call.RequestLimiter;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -38,14 +37,17 @@ public final class RequestBody {
     }
 
     private final Limit limit;
-private final long declaredLength;
+    private final long declaredLength;
     private final TransferLimiter.Transfer transfer;
     private final Promise<ByteBuf> received = Promise.promise();
     private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
-private int length;
+    private int length;
 
-    private RequestBody(Exchange exchange, TransferLimiter limiter, Limit limit, long declaredLength) { this.limit = limit; this.declaredLength = declaredLength;
-        
+    private RequestBody(
+            Exchange exchange, TransferLimiter limiter, Limit limit, long declaredLength) {
+        this.limit = limit;
+        this.declaredLength = declaredLength;
+
         transfer = limiter.begin(problem -> exchange.execute(() -> received.tryFail(problem)));
     }
 
@@ -67,8 +69,11 @@ private int length;
                             "is '" + encoding + "'; send the body uncompressed"));
         }
         String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
-        long declared = length == null ? -1 : Parameters.wholeNumber("Content-Length", length, Long.MAX_VALUE);
-if (declared > limit.bytes()) {
+        long declared =
+                length == null
+                        ? -1
+                        : Parameters.wholeNumber("Content-Length", length, Long.MAX_VALUE);
+        if (declared > limit.bytes()) {
             throw tooLarge(limit);
         }
         RequestBody body = new RequestBody(exchange, limiter, limit, declared);
@@ -119,13 +124,17 @@ if (declared > limit.bytes()) {
         }
         int capacity = bytes.capacity();
         length += chunk.length();
-if (length == declaredLength && capacity == 0 && length <= PARSED_INLINE_BYTES_MAX) {
- // The whole body is here, and is parsed at once.
- bytes = Unpooled.wrappedBuffer(chunk.getBytes());
-} else {
- bytes = capacity == 0 ? ByteBufAllocator.DEFAULT.directBuffer(Math.max(1, length), limit.bytes()) : bytes;
- bytes.writeBytes(chunk.getBytes());
-}
+        if (length == declaredLength && capacity == 0 && length <= PARSED_INLINE_BYTES_MAX) {
+            // The whole body is here, and is parsed at once.
+            bytes = Unpooled.wrappedBuffer(chunk.getBytes());
+        } else {
+            bytes =
+                    capacity == 0
+                            ? ByteBufAllocator.DEFAULT.directBuffer(
+                                    Math.max(1, length), limit.bytes())
+                            : bytes;
+            bytes.writeBytes(chunk.getBytes());
+        }
         if (!transfer.add(bytes.capacity() - capacity)) {
             received.fail(new Problem(RequestLimiter.overloaded()));
         }

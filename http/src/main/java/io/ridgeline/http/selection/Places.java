@@ -22,7 +22,7 @@ public final class Places {
     private static final String ORDINAL_SEPARATOR = "~";
 
     private final Supplier<Optional<UUID>> cluster;
-private volatile Optional<UUID> knownCluster = Optional.empty();
+    private volatile Optional<UUID> knownCluster = Optional.empty();
 
     /// @param cluster returns the id of the cluster, once it is known
     public Places(Supplier<Optional<UUID>> cluster) {
@@ -34,8 +34,10 @@ private volatile Optional<UUID> knownCluster = Optional.empty();
         var places =
                 PositionCodec.decode(Position.newBuilder().addAllPartitions(partitions).build())
                         .partitions();
-        if (knownCluster.isEmpty()) { knownCluster = cluster.get(); }
-boolean isOfQuery = partitions.size() == 1 && partitions.getFirst().hasKeyHash();
+        if (knownCluster.isEmpty()) {
+            knownCluster = cluster.get();
+        }
+        boolean isOfQuery = partitions.size() == 1 && partitions.getFirst().hasKeyHash();
         return new io.ridgeline.client.Position(
                         knownCluster.orElse(null),
                         isOfQuery

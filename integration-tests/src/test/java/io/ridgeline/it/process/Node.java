@@ -200,6 +200,7 @@ public final class Node implements AutoCloseable {
         private final Map<String, String> environment = new HashMap<>();
         private final List<String> options = new ArrayList<>();
         private Path folder;
+        private int managementPort;
         private int port;
         private @Nullable Path checkout;
 
@@ -263,10 +264,15 @@ public final class Node implements AutoCloseable {
             return with("ridgeline.timings.hand-back", "0s");
         }
 
-        /// Sets the client port, which is random by default.
-        public Launcher managementPort(int wanted) { managementPort = wanted; return this; }
+        /// Sets the HTTP port, which is random by default.
+        public Launcher managementPort(int wanted) {
+            managementPort = wanted;
+            return this;
+        }
 
-public Launcher port(int wanted) {
+        /// Sets the client port, which is random by default.
+
+        public Launcher port(int wanted) {
             port = wanted;
             return this;
         }
@@ -335,7 +341,12 @@ public Launcher port(int wanted) {
         private Command command(String verb) {
             List<String> arguments = new ArrayList<>();
             arguments.addAll(List.of(verb, "--json", "--data", data.toString()));
-            arguments.addAll(List.of("--port", Integer.toString(port), "--management-port", Integer.toString(managementPort)));
+            arguments.addAll(
+                    List.of(
+                            "--port",
+                            Integer.toString(port),
+                            "--management-port",
+                            Integer.toString(managementPort)));
             arguments.addAll(options);
             Command command =
                     checkout == null
