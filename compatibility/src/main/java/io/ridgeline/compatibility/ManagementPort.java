@@ -46,10 +46,13 @@ final class ManagementPort implements AutoCloseable {
                     response.statusCode(),
                     response.headers().firstValue("Content-Type").orElse(""),
                     response.body(),
-                    description); }
-HttpResponse<String> document = get(port, "/v1/openapi.json");
-if (document.statusCode() != 404) { description.addAll(OpenApi.describe(document.body())); }
-return description;
+                    description);
+        }
+        HttpResponse<String> document = get(port, "/v1/openapi.json");
+        if (document.statusCode() != 404) {
+            description.addAll(OpenApi.describe(document.body()));
+        }
+        return description;
     }
 
     static void describe(

@@ -10,9 +10,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Describes the operations in the OpenAPI document of a node: their parameters, and the fields of their requests and responses.
+/// Describes the operations in the OpenAPI document of a node: their parameters, and the fields of
+/// their requests and responses.
 final class OpenApi {
-    private static final List<String> METHODS = List.of("get", "head", "post", "put", "delete", "patch");
+    private static final List<String> METHODS =
+            List.of("get", "head", "post", "put", "delete", "patch");
     private static final Node MISSING = new Node("", Map.of());
 
     /// A JSON value. The children of an array are named by their index.
@@ -23,7 +25,9 @@ final class OpenApi {
 
         /// {@return the elements of an array, or else the value itself}
         List<String> texts() {
-            return text.isEmpty() ? children.values().stream().map(Node::text).toList() : List.of(text);
+            return text.isEmpty()
+                    ? children.values().stream().map(Node::text).toList()
+                    : List.of(text);
         }
     }
 
@@ -49,7 +53,9 @@ final class OpenApi {
         }
         Map<String, Node> children = new LinkedHashMap<>();
         while (!parser.nextValue().isStructEnd()) {
-            children.put(Objects.requireNonNullElse(parser.currentName(), "" + children.size()), read(parser));
+            children.put(
+                    Objects.requireNonNullElse(parser.currentName(), "" + children.size()),
+                    read(parser));
         }
         return new Node("", children);
     }
@@ -69,28 +75,43 @@ final class OpenApi {
             String subject = method.toUpperCase(Locale.ROOT) + " " + path;
             // Generated clients name their functions after it.
             description.promise(subject, "is " + operation.get("operationId").text());
-            Stream.of(item, operation).flatMap(owner -> owner.get("parameters").children().values().stream()).map(this::resolve).forEach(parameter -> {
-                String name = parameter.get("in").text() + " " + parameter.get("name").text();
-                describeSchema(subject + " " + name, parameter.get("schema"), true);
-                if (parameter.get("required").text().equals("true")) {
-                    description.restrict(subject, "needs " + name);
-                }
-            });
+            Stream.of(item, operation)
+                    .flatMap(owner -> owner.get("parameters").children().values().stream())
+                    .map(this::resolve)
+                    .forEach(parameter -> {
+                        String name =
+                                parameter.get("in").text() + " " + parameter.get("name").text();
+                        describeSchema(subject + " " + name, parameter.get("schema"), true);
+                        if (parameter.get("required").text().equals("true")) {
+                            description.restrict(subject, "needs " + name);
+                        }
+                    });
             Node body = resolve(operation.get("requestBody"));
             if (body.get("required").text().equals("true")) {
                 description.restrict(subject, "needs a body");
             }
             describeContent(subject + " takes ", body, true);
-            operation.get("responses").children().forEach((status, response) -> {
-                description.promise(subject, "answers " + status);
-                resolve(response).get("headers").children().keySet().forEach(header -> description.promise(subject, status + " has " + header));
-                describeContent(subject + " " + status + " ", resolve(response), false);
-            });
+            operation
+                    .get("responses")
+                    .children()
+                    .forEach((status, response) -> {
+                        description.promise(subject, "answers " + status);
+                        resolve(response)
+                                .get("headers")
+                                .children()
+                                .keySet()
+                                .forEach(header ->
+                                        description.promise(subject, status + " has " + header));
+                        describeContent(subject + " " + status + " ", resolve(response), false);
+                    });
         }
     }
 
     private void describeContent(String subject, Node owner, boolean isRequest) {
-        owner.get("content").children().forEach((type, content) -> describeSchema(subject + type + " $", content.get("schema"), isRequest));
+        owner.get("content")
+                .children()
+                .forEach((type, content) ->
+                        describeSchema(subject + type + " $", content.get("schema"), isRequest));
     }
 
     /// A request may come to allow more, and a response to guarantee more.
@@ -112,12 +133,16 @@ final class OpenApi {
                 description.promise(subject, "always has " + field);
             }
         }
-        schema.get("properties").children().forEach((name, field) -> describeSchema(subject + "." + name, field, isRequest));
+        schema.get("properties")
+                .children()
+                .forEach((name, field) -> describeSchema(subject + "." + name, field, isRequest));
         for (String elements : List.of("items", "additionalProperties")) {
             if (!schema.get(elements).children().isEmpty()) {
                 describeSchema(subject + "[]", schema.get(elements), isRequest);
             }
         }
-        Stream.of("allOf", "oneOf").flatMap(kind -> schema.get(kind).children().values().stream()).forEach(part -> describeSchema(subject, part, isRequest));
+        Stream.of("allOf", "oneOf")
+                .flatMap(kind -> schema.get(kind).children().values().stream())
+                .forEach(part -> describeSchema(subject, part, isRequest));
     }
 }

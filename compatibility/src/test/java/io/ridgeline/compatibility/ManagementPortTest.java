@@ -1,9 +1,8 @@
 package io.ridgeline.compatibility;
 
-import java.io.IOException;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class ManagementPortTest {
@@ -30,21 +29,26 @@ class ManagementPortTest {
                 .containsExactly("lost: GET /q/health : has the check a");
     }
 
+    private static Description api(String request, String response) throws IOException {
+        return OpenApi.describe(
+                """
+                {"paths": {"/a": {"post": {"requestBody": {"content": {"json": {"schema": {"$ref": "#/request"}}}},
+                 "responses": {"200": {"content": {"json": {"schema": %s}}}}}}}, "request": %s}
+                """
+                        .formatted(response, request)
+                        .replace('\'', '"'));
+    }
 
-private static Description api(String request, String response) throws IOException {
- return OpenApi.describe("""
-   {"paths": {"/a": {"post": {"requestBody": {"content": {"json": {"schema": {"$ref": "#/request"}}}},
-    "responses": {"200": {"content": {"json": {"schema": %s}}}}}}}, "request": %s}
-   """.formatted(response, request).replace('\'', '"'));
-}
+    @Test
+    void anOperationMayGetOptionalFieldsButNeitherLoseNorDemandOne() throws IOException {
+        String one = "{'properties': {'x': {}}}";
+        String two = "{'properties': {'x': {}, 'y': {}}}";
+        String demanding = "{'properties': {'x': {}}, 'required': ['x']}";
 
-@Test
-void anOperationMayGetOptionalFieldsButNeitherLoseNorDemandOne() throws IOException {
- String one = "{'properties': {'x': {}}}";
- String two = "{'properties': {'x': {}, 'y': {}}}";
- String demanding = "{'properties': {'x': {}}, 'required': ['x']}";
-
- assertThat(api(two, demanding).breaksSince(api(one, one))).isEmpty();
- assertThat(api(demanding, one).breaksSince(api(one, two))).containsExactly("lost: POST /a 200 json $.y : exists", "new restriction: POST /a takes json $ ! needs x");
-}
+        assertThat(api(two, demanding).breaksSince(api(one, one))).isEmpty();
+        assertThat(api(demanding, one).breaksSince(api(one, two)))
+                .containsExactly(
+                        "lost: POST /a 200 json $.y : exists",
+                        "new restriction: POST /a takes json $ ! needs x");
+    }
 }

@@ -26,18 +26,25 @@ class ReadmeTourIT {
         int port = FreePorts.tcp();
         String server = "localhost:" + port;
         int httpPort = FreePorts.tcp();
-Command start = readme(folder, "start", httpPort)
+        Command start =
+                readme(folder, "start", httpPort)
                         .with("RIDGELINE_PORT", Integer.toString(port))
                         .with("RIDGELINE_MANAGEMENT_PORT", Integer.toString(httpPort));
-Command status = Command.ridgeline(folder, "status").with("RIDGELINE_SERVER", server);
+        Command status = Command.ridgeline(folder, "status").with("RIDGELINE_SERVER", server);
         try (Command.Running node = start.start()) {
             Awaitility.await("a ready node")
                     .atMost(Duration.ofMinutes(2))
                     .until(() -> status.run().exit() == 0 || !node.process().isAlive());
             Outcome outcome =
-                    readme(folder, "append-and-read", httpPort).with("RIDGELINE_SERVER", server).run();
+                    readme(folder, "append-and-read", httpPort)
+                            .with("RIDGELINE_SERVER", server)
+                            .run();
             assertThat(outcome.exit()).as("%s%n%s", outcome, node.err()).isZero();
-            assertThat(outcome.out()).contains("\"lastVersion\":0", "\"data\":{\"total\": 12}", "order-1 @0  OrderPlaced");
+            assertThat(outcome.out())
+                    .contains(
+                            "\"lastVersion\":0",
+                            "\"data\":{\"total\": 12}",
+                            "order-1 @0  OrderPlaced");
         }
     }
 
@@ -64,7 +71,12 @@ Command status = Command.ridgeline(folder, "status").with("RIDGELINE_SERVER", se
 
     private static Command readme(Path folder, String block, int httpPort) {
         String commands = CodeBlock.of(TestEnvironment.root().resolve("README.md"), "sh " + block);
-        return Command.of(folder, "bash", "-e", "-c", commands.replace("localhost:9000", "localhost:" + httpPort));
+        return Command.of(
+                folder,
+                "bash",
+                "-e",
+                "-c",
+                commands.replace("localhost:9000", "localhost:" + httpPort));
     }
 
     private static Path folderWithScript(String name) throws IOException {

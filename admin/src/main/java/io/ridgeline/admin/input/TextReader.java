@@ -138,7 +138,7 @@ final class TextReader extends Reader {
     void release(long before) {
         releasedOffset = before;
         // After a failed read, the parser reports a place beyond the text.
-int released = (int) Math.min(before - keptOffset, keptCount);
+        int released = (int) Math.min(before - keptOffset, keptCount);
         // Copying after every event would move the same text repeatedly.
         if (released > kept.length / 2) {
             keptCount -= released;
