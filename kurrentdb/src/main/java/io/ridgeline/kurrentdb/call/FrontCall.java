@@ -23,7 +23,6 @@ import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -38,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// has made to the node are cancelled. Its thread is never interrupted.
 public final class FrontCall {
     private static final Logger LOG = Logger.getLogger(FrontCall.class);
-    private static final ThreadFactory THREADS = Thread.ofVirtual().name("kurrentdb").factory();
+
     private static final long STALLED_AFTER_MILLIS = 1_000;
     private static final int SUBSCRIBER_NAME_LENGTH_MAX = 100;
     private static final Metadata.Key<String> CONNECTION_NAME =
@@ -93,7 +92,7 @@ public final class FrontCall {
     /// Runs a task on another virtual thread, in the context of the call. If it throws, the call
     /// ends.
     public void fork(Runnable task) {
-        THREADS.newThread(context.wrap(() -> run(task))).start();
+        Thread.ofVirtual().name("kurrentdb").start(context.wrap(() -> run(task)));
     }
 
     private void run(Runnable task) {
