@@ -18,5 +18,11 @@ sealed interface WriteResult {
     /// Nothing was written, because a stream is not as expected.
     ///
     /// @param current its revision; -1 if it does not exist
-    record Conflict(Write write, long current) implements WriteResult {}
+    record Conflict(Write write, long current) implements WriteResult {
+        /// {@return whether the stream is past the expected revision} Otherwise an earlier attempt
+        /// that is delayed can still succeed.
+        boolean isFinal() {
+            return write.expected().isExact() && current > write.expected().value();
+        }
+    }
 }

@@ -112,7 +112,18 @@ final class Writer {
 
     private WriteResult run(List<Write> writes, Supplier<List<AppendResponse>> attempt) {
         try {
-            return decide(writes, attempt);
+            WriteResult result = decide(writes, attempt);
+            if (retries.isOutcomeUnknown()
+                    && result instanceof WriteResult.Conflict conflict
+                    && !conflict.isFinal()) {
+                throw RefusedException.of(
+                        ErrorCode.VERSION_CONFLICT,
+                        ClientErrors.describeWrongRevision(
+                                conflict.write().stream(),
+                                conflict.write().expected(),
+                                conflict.current()));
+            }
+            return result;
         } catch (RefusedException e) {
             throw retries.isOutcomeUnknown() ? Retries.unknownOutcome(e) : e;
         }
@@ -124,7 +135,6 @@ final class Writer {
             responses = retries.run(attempt);
         } catch (RefusedException e) {
             return switch (e.refusal().code()) {
-                // The store looks for the ids first, so no earlier attempt has taken effect.
                 case VERSION_CONFLICT -> conflict(writes, e.refusal().metadata());
                 case EVENT_ID_CONFLICT -> refuseIds(writes, e.refusal().message());
                 default -> throw e;
