@@ -1,11 +1,11 @@
 package io.ridgeline.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Npm;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.wire.Http;
@@ -33,24 +33,7 @@ class HttpClientsIT {
 
     @BeforeAll
     static void install() throws IOException {
-        TestEnvironment.assumeInstalled("npm");
-        try (Stream<Path> files =
-                Files.list(TestEnvironment.root().resolve("integration-tests/src/test/js/http"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Files.copy(file, FOLDER.resolve(file.getFileName()));
-            }
-        }
-        Outcome npm =
-                Command.of(
-                                FOLDER,
-                                "npm",
-                                "ci",
-                                "--prefer-offline",
-                                "--ignore-scripts",
-                                "--no-audit",
-                                "--no-fund")
-                        .run();
-        assumeTrue(npm.exit() == 0, () -> "npm ci failed: " + npm.err());
+        Npm.install(FOLDER, TestEnvironment.root().resolve("integration-tests/src/test/js/http"));
     }
 
     @Test

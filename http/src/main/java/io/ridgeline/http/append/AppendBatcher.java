@@ -10,6 +10,7 @@ import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.AppendResult;
 import io.ridgeline.api.v1.AppendStreamRequest;
 import io.ridgeline.api.v1.AppendStreamResponse;
+import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.Problem;
@@ -94,6 +95,7 @@ final class AppendBatcher {
         private final AppendStreamRequest.Builder appends = AppendStreamRequest.newBuilder();
         private final Queue<Promise<AppendResponse>> unanswered = new ArrayDeque<>();
         private long slowTimer;
+        private boolean isAdmitted;
 
         Batch(Context context, Channel api) {
             this.context = context;
@@ -122,6 +124,11 @@ final class AppendBatcher {
         }
 
         @Override
+        public void onHeaders(Metadata headers) {
+            isAdmitted = true;
+        }
+
+        @Override
         public void onMessage(AppendStreamResponse response) {
             for (AppendResult result : response.getResultsList()) {
                 if (result.hasAppended()) {
@@ -135,8 +142,19 @@ final class AppendBatcher {
         @Override
         public void onClose(Status status, Metadata trailers) {
             context.owner().cancelTimer(slowTimer);
-            unanswered.forEach(
-                    result -> result.fail(Problem.of(status.asRuntimeException(trailers))));
+            if (unanswered.isEmpty()) {
+                return;
+            }
+            Refusal end = Refusal.from(status.asRuntimeException(trailers));
+            // The end of a login, or of the node, closes the call while its appends go on.
+            Problem problem =
+                    new Problem(
+                            isAdmitted && end.code() == ErrorCode.NOT_READY
+                                    ? Refusal.of(
+                                            ErrorCode.INDETERMINATE,
+                                            "the outcome is unknown: " + end.message())
+                                    : end);
+            unanswered.forEach(result -> result.fail(problem));
         }
     }
 }

@@ -1,12 +1,7 @@
 package io.ridgeline.it.process;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 
 /// The Node.js client of KurrentDB, as its example pins it, and the scripts that use it.
 public final class KurrentDbNodeJs {
@@ -20,30 +15,11 @@ public final class KurrentDbNodeJs {
     ///
     /// @return the new directory that has them
     public static Path install(Class<?> test) throws IOException {
-        TestEnvironment.assumeInstalled("npm");
         Path folder = TestEnvironment.folder(test, "node-js");
-        for (Path source :
-                List.of(
-                        EXAMPLE,
-                        TestEnvironment.root()
-                                .resolve("integration-tests/src/test/js/kurrentdb"))) {
-            try (Stream<Path> files = Files.list(source)) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    Files.copy(file, folder.resolve(file.getFileName()));
-                }
-            }
-        }
-        Outcome npm =
-                Command.of(
-                                folder,
-                                "npm",
-                                "ci",
-                                "--prefer-offline",
-                                "--ignore-scripts",
-                                "--no-audit",
-                                "--no-fund")
-                        .run();
-        assumeTrue(npm.exit() == 0, () -> "npm ci failed: " + npm.err());
+        Npm.install(
+                folder,
+                EXAMPLE,
+                TestEnvironment.root().resolve("integration-tests/src/test/js/kurrentdb"));
         return folder;
     }
 }
