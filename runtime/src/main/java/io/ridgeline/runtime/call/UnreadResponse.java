@@ -10,6 +10,7 @@ public final class UnreadResponse {
     private final UnreadResponses responses;
     private final Runnable wake;
     private final Runnable reset;
+    private final int weight;
     private final AtomicBoolean queued = new AtomicBoolean();
     private long bytes;
     private long sinceNanos;
@@ -18,7 +19,9 @@ public final class UnreadResponse {
 
     /// @param wake continues the call
     /// @param reset ends the call and drops its unread responses
-    UnreadResponse(UnreadResponses responses, Runnable wake, Runnable reset) {
+    /// @param weight the number of times that each byte counts
+    UnreadResponse(UnreadResponses responses, Runnable wake, Runnable reset, int weight) {
+        this.weight = weight;
         this.responses = responses;
         this.wake = wake;
         this.reset = reset;
@@ -37,14 +40,14 @@ public final class UnreadResponse {
     public void onUnread(long unreadBytes) {
         long more;
         synchronized (this) {
-            more = unreadBytes - bytes;
+            more = weight * unreadBytes - bytes;
             if (ended || more <= 0) {
                 return;
             }
             if (bytes == 0) {
                 sinceNanos = System.nanoTime();
             }
-            bytes = unreadBytes;
+            bytes += more;
         }
         responses.add(this, more);
     }

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.call;
 
+import io.grpc.Context;
 import io.ridgeline.runtime.memory.MemoryShare;
 import java.time.Duration;
 import java.util.Comparator;
@@ -18,6 +19,13 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 public final class UnreadResponses {
     private static final Duration SLOW_AFTER = Duration.ofSeconds(1);
 
+    private static final Context.Key<Integer> WEIGHT =
+            Context.keyWithDefault("ridgeline-response-weight", 1);
+
+    /// The share is sized for direct memory. On the heap, only a quarter of it fits beside the
+    /// other shares.
+    private static final int HEAP_WEIGHT = 4;
+
     private final MemoryShare memory;
     private final Set<UnreadResponse> unread = ConcurrentHashMap.newKeySet();
     private final Deque<UnreadResponse> waiting = new ConcurrentLinkedDeque<>();
@@ -27,12 +35,17 @@ public final class UnreadResponses {
         this.memory = memory;
     }
 
+    /// {@return the context for a call whose unread responses wait on the heap}
+    public static Context onHeap(Context context) {
+        return context.withValue(WEIGHT, HEAP_WEIGHT);
+    }
+
     /// {@return the unread responses of the call of the current gRPC context}
     ///
     /// @param wake continues the call after it had to wait for memory
     public UnreadResponse forCurrentCall(Runnable wake) {
         TrackedCall call = TrackedCall.current();
-        return new UnreadResponse(this, wake, call == null ? () -> {} : call::reset);
+        return new UnreadResponse(this, wake, call == null ? () -> {} : call::reset, WEIGHT.get());
     }
 
     /// Resets calls of slow clients if other calls wait for memory. Called about once a second.

@@ -1,10 +1,13 @@
 package io.ridgeline.runtime.local;
 
+import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.wire.EncodedMessage;
 
 /// Copies encoded responses when they are sent, as a network transport does. Their buffer is used
@@ -13,7 +16,8 @@ final class ResponseCopier implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        return next.startCall(
+        return Contexts.interceptCall(
+                UnreadResponses.onHeap(Context.current()),
                 new SimpleForwardingServerCall<>(call) {
                     @Override
                     @SuppressWarnings("unchecked") // The copy has the class of the message.
@@ -24,6 +28,7 @@ final class ResponseCopier implements ServerInterceptor {
                                         : message);
                     }
                 },
-                headers);
+                headers,
+                next);
     }
 }

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Context;
 import io.ridgeline.runtime.memory.MemoryShare;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,10 @@ class UnreadResponsesTest {
 
     private UnreadResponse call(String name) {
         return new UnreadResponse(
-                all, () -> happened.add(name + " wakes"), () -> happened.add(name + " is reset"));
+                all,
+                () -> happened.add(name + " wakes"),
+                () -> happened.add(name + " is reset"),
+                1);
     }
 
     @Test
@@ -36,6 +40,19 @@ class UnreadResponsesTest {
 
         assertThat(happened).containsExactly("next wakes");
         assertThat(next.maySend()).isTrue();
+    }
+
+    @Test
+    void responsesOnTheHeapFillTheShareSooner() throws Exception {
+        UnreadResponse local =
+                UnreadResponses.onHeap(Context.ROOT).call(() -> all.forCurrentCall(() -> {}));
+        local.onUnread(10);
+        assertThat(call("first").maySend()).isTrue();
+
+        local.onUnread(20);
+        assertThat(call("second").maySend()).isFalse();
+        local.onRead();
+        assertThat(happened).containsExactly("second wakes");
     }
 
     @Test
