@@ -30,11 +30,11 @@ class ReadmeTourIT {
                 readme(folder, "start", httpPort)
                         .with("RIDGELINE_PORT", Integer.toString(port))
                         .with("RIDGELINE_MANAGEMENT_PORT", Integer.toString(httpPort));
-        Command status = Command.ridgeline(folder, "status").with("RIDGELINE_SERVER", server);
+
         try (Command.Running node = start.start()) {
             Awaitility.await("a ready node")
                     .atMost(Duration.ofMinutes(2))
-                    .until(() -> status.run().exit() == 0 || !node.process().isAlive());
+                    .until(() -> node.out().contains("is ready") || !node.process().isAlive());
             Outcome outcome =
                     readme(folder, "append-and-read", httpPort)
                             .with("RIDGELINE_SERVER", server)

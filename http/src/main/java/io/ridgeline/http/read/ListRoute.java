@@ -1,5 +1,6 @@
 package io.ridgeline.http.read;
 
+import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.admin.json.JsonFields;
@@ -70,6 +71,9 @@ public final class ListRoute {
                 throw e;
             }
         }
+        // Quarkus has kept the cancelled context of the local call, which the client's calls would
+        // inherit.
+        Context previous = Context.ROOT.attach();
         try {
             return clients.use(
                     login.caller().credentials(),
@@ -80,6 +84,8 @@ public final class ListRoute {
                             ErrorCode.NOT_REPLICA,
                             "this node lacks some partitions, and cannot list their streams at other nodes: "
                                     + e.getMessage()));
+        } finally {
+            Context.ROOT.detach(previous);
         }
     }
 
