@@ -381,14 +381,13 @@ class AccessMatrixIT {
         put(rows, Audience.WRITERS_OF_THE_STREAM, "streams", "append batchappend");
         put(rows, Audience.WRITERS_OF_THE_STREAM, "streamsservice", "appendsession");
         put(rows, Audience.TRIMMERS_OF_THE_STREAM, "streams", "delete tombstone");
-String subscriptions = "persistentsubscriptions";
-put(rows, Audience.ALL_USERS, subscriptions, "restartsubsystem");
-put(rows, Audience.ANY_ROLE, subscriptions, "list");
-put(rows, Audience.ANY_ROLE_FOR_THE_STREAM, subscriptions, "create update getinfo");
-put(rows, Audience.READERS_OF_THE_STREAM, subscriptions, "read");
-put(rows, Audience.UNLIMITED_OPERATORS, subscriptions, "delete replayparked");
+        String subscriptions = "persistentsubscriptions";
+        put(rows, Audience.ALL_USERS, subscriptions, "restartsubsystem");
+        put(rows, Audience.ANY_ROLE, subscriptions, "list");
+        put(rows, Audience.ANY_ROLE_FOR_THE_STREAM, subscriptions, "create update getinfo");
+        put(rows, Audience.READERS_OF_THE_STREAM, subscriptions, "read");
+        put(rows, Audience.UNLIMITED_OPERATORS, subscriptions, "delete replayparked");
         assertThat(KurrentDbCalls.methods(node.channel()))
-                
                 .containsExactlyInAnyOrderElementsOf(rows.keySet());
 
         List<String> wrong = new ArrayList<>();
@@ -398,10 +397,15 @@ put(rows, Audience.UNLIMITED_OPERATORS, subscriptions, "delete replayparked");
                         audience,
                         caller -> {
                             String stream = "foreign-" + name(caller) + "-" + method;
-if (method.startsWith(subscriptions) && !method.endsWith("/create")) { KurrentDbCalls.call(channel(admin), subscriptions + "/create", stream); }
-Status.Code code = KurrentDbCalls.call(channel(caller), method, stream);
-if (code == Status.Code.UNIMPLEMENTED) { return method.endsWith("/restartsubsystem"); }
-assertThat(code)
+                            if (method.startsWith(subscriptions) && !method.endsWith("/create")) {
+                                KurrentDbCalls.call(
+                                        channel(admin), subscriptions + "/create", stream);
+                            }
+                            Status.Code code = KurrentDbCalls.call(channel(caller), method, stream);
+                            if (code == Status.Code.UNIMPLEMENTED) {
+                                return method.endsWith("/restartsubsystem");
+                            }
+                            assertThat(code)
                                     .as("%s by %s", method, caller)
                                     .isIn(
                                             Status.Code.OK,

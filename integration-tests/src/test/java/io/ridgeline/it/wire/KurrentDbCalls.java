@@ -1,8 +1,5 @@
 package io.ridgeline.it.wire;
 
-import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent;
-import io.kurrent.dbclient.proto.persistentsubscriptions.PersistentSubscriptionsGrpc;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import io.grpc.CallOptions;
@@ -12,6 +9,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.kurrent.dbclient.proto.gossip.GossipGrpc;
+import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent;
+import io.kurrent.dbclient.proto.persistentsubscriptions.PersistentSubscriptionsGrpc;
 import io.kurrent.dbclient.proto.serverfeatures.ServerFeaturesGrpc;
 import io.kurrent.dbclient.proto.shared.Shared;
 import io.kurrent.dbclient.proto.streams.StreamsGrpc;
@@ -38,7 +37,7 @@ public final class KurrentDbCalls {
 
     private static final String GROUP = "mail";
 
-private KurrentDbCalls() {}
+    private KurrentDbCalls() {}
 
     /// {@return the methods that a node lists, like `streams/read`}
     public static List<String> methods(Channel channel) {
@@ -124,32 +123,114 @@ private KurrentDbCalls() {}
                             channel,
                             StreamsServiceGrpc.getAppendSessionMethod(),
                             List.of(records(stream), records(stream + "-too")));
-            default -> callOnSubscription(channel, method, stream); }; }
+            default -> callOnSubscription(channel, method, stream);
+        };
+    }
 
-/// Calls a method about the subscription of a stream, which `create` names, too.
-private static Status.Code callOnSubscription(Channel channel, String method, String stream) {
-Shared.StreamIdentifier name = identifier(stream);
-return switch (method.replace("persistentsubscriptions/", "")) {
-case "create" -> call(channel, PersistentSubscriptionsGrpc.getCreateMethod(), List.of(Persistent.CreateReq.newBuilder().setOptions(Persistent.CreateReq.Options.newBuilder().setGroupName(GROUP)
-.setStream(Persistent.CreateReq.StreamOptions.newBuilder().setStreamIdentifier(name))).build()));
-case "update" -> call(channel, PersistentSubscriptionsGrpc.getUpdateMethod(), List.of(Persistent.UpdateReq.newBuilder().setOptions(Persistent.UpdateReq.Options.newBuilder().setGroupName(GROUP)
-.setStream(Persistent.UpdateReq.StreamOptions.newBuilder().setStreamIdentifier(name))).build()));
-case "delete" -> call(channel, PersistentSubscriptionsGrpc.getDeleteMethod(), List.of(Persistent.DeleteReq.newBuilder().setOptions(Persistent.DeleteReq.Options.newBuilder().setGroupName(GROUP).setStreamIdentifier(name)).build()));
-case "getinfo" -> call(channel, PersistentSubscriptionsGrpc.getGetInfoMethod(), List.of(Persistent.GetInfoReq.newBuilder().setOptions(Persistent.GetInfoReq.Options.newBuilder().setGroupName(GROUP).setStreamIdentifier(name)).build()));
-case "replayparked" -> call(channel, PersistentSubscriptionsGrpc.getReplayParkedMethod(), List.of(Persistent.ReplayParkedReq.newBuilder().setOptions(Persistent.ReplayParkedReq.Options.newBuilder().setGroupName(GROUP).setStreamIdentifier(name)).build()));
-case "list" -> call(channel, PersistentSubscriptionsGrpc.getListMethod(), List.of(Persistent.ListReq.getDefaultInstance()));
-case "restartsubsystem" -> call(channel, PersistentSubscriptionsGrpc.getRestartSubsystemMethod(), List.of(EMPTY));
-case "read" -> consume(channel, name);
-default -> throw new IllegalArgumentException("add a request for " + method); }; }
+    /// Calls a method about the subscription of a stream, which `create` names, too.
+    private static Status.Code callOnSubscription(Channel channel, String method, String stream) {
+        Shared.StreamIdentifier name = identifier(stream);
+        return switch (method.replace("persistentsubscriptions/", "")) {
+            case "create" ->
+                    call(
+                            channel,
+                            PersistentSubscriptionsGrpc.getCreateMethod(),
+                            List.of(
+                                    Persistent.CreateReq.newBuilder()
+                                            .setOptions(
+                                                    Persistent.CreateReq.Options.newBuilder()
+                                                            .setGroupName(GROUP)
+                                                            .setStream(
+                                                                    Persistent.CreateReq
+                                                                            .StreamOptions
+                                                                            .newBuilder()
+                                                                            .setStreamIdentifier(
+                                                                                    name)))
+                                            .build()));
+            case "update" ->
+                    call(
+                            channel,
+                            PersistentSubscriptionsGrpc.getUpdateMethod(),
+                            List.of(
+                                    Persistent.UpdateReq.newBuilder()
+                                            .setOptions(
+                                                    Persistent.UpdateReq.Options.newBuilder()
+                                                            .setGroupName(GROUP)
+                                                            .setStream(
+                                                                    Persistent.UpdateReq
+                                                                            .StreamOptions
+                                                                            .newBuilder()
+                                                                            .setStreamIdentifier(
+                                                                                    name)))
+                                            .build()));
+            case "delete" ->
+                    call(
+                            channel,
+                            PersistentSubscriptionsGrpc.getDeleteMethod(),
+                            List.of(
+                                    Persistent.DeleteReq.newBuilder()
+                                            .setOptions(
+                                                    Persistent.DeleteReq.Options.newBuilder()
+                                                            .setGroupName(GROUP)
+                                                            .setStreamIdentifier(name))
+                                            .build()));
+            case "getinfo" ->
+                    call(
+                            channel,
+                            PersistentSubscriptionsGrpc.getGetInfoMethod(),
+                            List.of(
+                                    Persistent.GetInfoReq.newBuilder()
+                                            .setOptions(
+                                                    Persistent.GetInfoReq.Options.newBuilder()
+                                                            .setGroupName(GROUP)
+                                                            .setStreamIdentifier(name))
+                                            .build()));
+            case "replayparked" ->
+                    call(
+                            channel,
+                            PersistentSubscriptionsGrpc.getReplayParkedMethod(),
+                            List.of(
+                                    Persistent.ReplayParkedReq.newBuilder()
+                                            .setOptions(
+                                                    Persistent.ReplayParkedReq.Options.newBuilder()
+                                                            .setGroupName(GROUP)
+                                                            .setStreamIdentifier(name))
+                                            .build()));
+            case "list" ->
+                    call(
+                            channel,
+                            PersistentSubscriptionsGrpc.getListMethod(),
+                            List.of(Persistent.ListReq.getDefaultInstance()));
+            case "restartsubsystem" ->
+                    call(
+                            channel,
+                            PersistentSubscriptionsGrpc.getRestartSubsystemMethod(),
+                            List.of(EMPTY));
+            case "read" -> consume(channel, name);
+            default -> throw new IllegalArgumentException("add a request for " + method);
+        };
+    }
 
-/// {@return OK once the consumer is confirmed}
-private static Status.Code consume(Channel channel, Shared.StreamIdentifier stream) {
-CompletableFuture<Status.Code> result = new CompletableFuture<>();
-ClientCall<?, ?> call = start(channel, PersistentSubscriptionsGrpc.getReadMethod(), List.of(Persistent.ReadReq.newBuilder().setOptions(Persistent.ReadReq.Options.newBuilder().setGroupName(GROUP).setStreamIdentifier(stream)).build()), result);
-call.request(1);
-Status.Code code = result.join();
-call.cancel("confirmed", null);
-return code; }
+    /// {@return OK once the consumer is confirmed}
+    private static Status.Code consume(Channel channel, Shared.StreamIdentifier stream) {
+        CompletableFuture<Status.Code> result = new CompletableFuture<>();
+        ClientCall<?, ?> call =
+                start(
+                        channel,
+                        PersistentSubscriptionsGrpc.getReadMethod(),
+                        List.of(
+                                Persistent.ReadReq.newBuilder()
+                                        .setOptions(
+                                                Persistent.ReadReq.Options.newBuilder()
+                                                        .setGroupName(GROUP)
+                                                        .setStreamIdentifier(stream))
+                                        .build()),
+                        result);
+        call.request(1);
+        Status.Code code = result.join();
+        call.cancel("confirmed", null);
+        return code;
+    }
 
     /// {@return the status of an append of one event}
     public static Status.Code append(Channel channel, String stream, String type, String json) {
@@ -227,7 +308,9 @@ return code; }
                         if (response instanceof BatchAppendResp batch && batch.hasError()) {
                             result.complete(
                                     Status.fromCodeValue(batch.getError().getCode()).getCode());
-                        } else if (response instanceof Persistent.ReadResp) { result.complete(Status.Code.OK); }
+                        } else if (response instanceof Persistent.ReadResp) {
+                            result.complete(Status.Code.OK);
+                        }
                     }
 
                     @Override
