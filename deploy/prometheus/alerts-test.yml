@@ -237,6 +237,15 @@ tests:
           - exp_labels: {code: GROUP_MEMBER_BUSY, severity: warning}
             exp_annotations: {summary: "A member of a consumer group is stuck in one batch", runbook: "docs/operating/runbooks.md#ridgelinegroupmemberbusy"}
   - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="RETENTION_STALLED"}', values: 0x4 1x20}]
+    alert_rule_test:
+      - {alertname: RidgelineRetentionStalled, eval_time: 19m, exp_alerts: []}
+      - alertname: RidgelineRetentionStalled
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {code: RETENTION_STALLED, severity: warning}
+            exp_annotations: {summary: "Old events are not being deleted", runbook: "docs/operating/runbooks.md#ridgelineretentionstalled"}
+  - interval: 1m
     input_series: [{series: 'ridgeline_group_stalled_seconds{group="billing"}', values: 0x4 61+60x9}]
     alert_rule_test:
       - {alertname: RidgelineGroupStalled, eval_time: 4m, exp_alerts: []}

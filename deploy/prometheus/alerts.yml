@@ -129,6 +129,13 @@ groups:
         annotations:
           summary: Streams of a consumer group wait for an operator
           runbook: docs/operating/runbooks.md#ridgelinegroupstreamsparked
+      - alert: RidgelineRetentionStalled
+        expr: ridgeline_health_findings{code="RETENTION_STALLED"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Old events are not being deleted
+          runbook: docs/operating/runbooks.md#ridgelineretentionstalled
       - alert: RidgelineGroupLagging
         expr: max by (job, group) (max_over_time(ridgeline_group_lag_seconds[5m])) > 300
         for: 10m

@@ -67,7 +67,7 @@ test("failures are the client's own errors", async () => {
 
 test('missing features are refused with the alternative', async () => {
   await assert.rejects(read('$ce-order'), /filter on the stream prefix/);
-  await assert.rejects(client.setStreamMetadata(newStream(), { maxCount: 5 }), /set \$tb/);
+  await assert.rejects(client.setStreamMetadata(newStream(), { maxCount: 0.5 }), /whole number|integer/);
   await assert.rejects(client.setStreamMetadata(newStream(), { acl: { readRoles: ['ops'] } }), /ridgeline user/);
   await assert.rejects(client.listProjections(), /subscription to \$all/);
 });

@@ -28,6 +28,7 @@ import io.ridgeline.cli.group.GroupCommand;
 import io.ridgeline.cli.load.ImportCommand;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Terminal;
+import io.ridgeline.cli.retention.RetentionCommand;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -58,6 +59,7 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
                     SubscribeCommand.class,
                     GroupCommand.class,
                     TrimCommand.class,
+                    RetentionCommand.class,
                     SchemaCommand.class,
                     StatusCommand.class,
                     HealthCommand.class,

@@ -392,6 +392,11 @@ public final class RidgelineClient implements AutoCloseable {
         return new Monitoring(unaryCalls);
     }
 
+    /// {@return the rules by which old events are deleted}
+    public Retention retention() {
+        return new Retention(unaryCalls, nodes);
+    }
+
     /// {@return the schema registry}
     public Schemas schemas() {
         return new Schemas(unaryCalls, nodes);

@@ -37,7 +37,9 @@ import io.ridgeline.api.v1.GetRoutingRequest;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.api.v1.ParkedSelection;
 import io.ridgeline.api.v1.ReadStreamRequest;
+import io.ridgeline.api.v1.RetentionRule;
 import io.ridgeline.api.v1.RetryParkedStreamsRequest;
+import io.ridgeline.api.v1.SetRetentionRuleRequest;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.api.v1.UserInfo;
@@ -287,6 +289,12 @@ class AccessMatrixIT {
                 Audience.UNLIMITED_OPERATORS,
                 "ConsumerGroups",
                 "PauseGroup ResumeGroup ResetGroup DeleteGroup RetryParkedStreams SkipParkedEvents");
+        put(rows, Audience.ANY_ROLE, "Retention", "ListRetentionRules");
+        put(
+                rows,
+                Audience.TRIMMERS_OF_THE_STREAM,
+                "Retention",
+                "SetRetentionRule RemoveRetentionRule");
         put(rows, Audience.ADMINS, "Users", "AddUser ListUsers RemoveUser RotateToken");
         return rows;
     }
@@ -320,6 +328,11 @@ class AccessMatrixIT {
                                     .setPartition(foreign.partition())
                                     .setSequence(foreign.sequence())
                                     .setReason("test")
+                                    .build();
+                    case "Retention/SetRetentionRule" ->
+                            SetRetentionRuleRequest.newBuilder()
+                                    .setRule(RetentionRule.newBuilder().setPrefix(FOREIGN))
+                                    .setDryRun(true)
                                     .build();
                     case "ConsumerGroups/Consume" ->
                             ConsumeRequest.newBuilder()

@@ -53,6 +53,7 @@ class CommandFailuresIT {
                     entry("ID", "1"),
                     entry("UUID", new UUID(1, 2).toString()),
                     entry("PARTITION", "0"),
+                    entry("PREFIX", "silent"),
                     entry("FIRST", "0"),
                     entry("SECOND", "1"),
                     entry("PARTITION:HISTORY:SEQUENCE", "0:0:99"),
@@ -76,6 +77,7 @@ class CommandFailuresIT {
                     entry("partition transfer", "0"),
                     entry("partition verify", "--all"),
                     entry("read", "--all"),
+                    entry("retention set", "--max-count 1 --yes"),
                     entry("subscribe", "--all --until-live"),
                     entry("trim", "--keep-last 1 --yes"),
                     entry("upgrade finish", "--yes"));

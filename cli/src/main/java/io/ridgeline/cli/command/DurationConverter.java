@@ -16,7 +16,8 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     /// Longer ones would overflow the nanoseconds of a deadline.
     private static final Duration LONGEST = Duration.ofDays(36_500);
 
-    DurationConverter() {}
+    /// Creates a converter.
+    public DurationConverter() {}
 
     @Override
     public Duration convert(String text) {

@@ -1,5 +1,7 @@
 package io.ridgeline.cli.group;
 
+import io.ridgeline.cli.command.Confirmation;
+
 import io.ridgeline.admin.GroupDeletion;
 import io.ridgeline.admin.GroupPause;
 import io.ridgeline.admin.OperationContext;

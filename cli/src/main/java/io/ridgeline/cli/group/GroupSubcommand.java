@@ -1,5 +1,7 @@
 package io.ridgeline.cli.group;
 
+import io.ridgeline.cli.command.Confirmation;
+
 import io.ridgeline.admin.OperationResult;
 import io.ridgeline.cli.command.ClientCommand;
 import picocli.CommandLine.Command;

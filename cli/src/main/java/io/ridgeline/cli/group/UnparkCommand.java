@@ -1,5 +1,7 @@
 package io.ridgeline.cli.group;
 
+import io.ridgeline.cli.command.Confirmation;
+
 import io.ridgeline.admin.GroupText;
 import io.ridgeline.admin.OperationContext;
 import io.ridgeline.admin.ParkedChange;

@@ -21,7 +21,7 @@ class StreamMetadataTest {
                     {"$cacheControl": 10, "list": [{}, []]} | 0
                     """)
     void onlyKeysAtTheTopThatHaveAValueCount(String json, long truncateBefore) {
-        assertThat(StreamMetadata.truncateBefore(ByteString.copyFromUtf8(json)))
+        assertThat(StreamMetadata.settings(ByteString.copyFromUtf8(json)).truncateBefore())
                 .isEqualTo(truncateBefore);
     }
 
@@ -39,11 +39,11 @@ class StreamMetadataTest {
                     {"$tb": "1"}                  | expected a revision
                     {"$tb": 99999999999999999999} | expected a revision
                     {"$acl": {}}                  | ridgeline user
-                    {"$maxAge": 1}                | ridgeline trim
-                    {"$maxCount": 1}              | ridgeline trim
+                    {"$maxAge": 0}                | whole number from 1
+                    {"$maxCount": "1"}            | whole number from 1
                     """)
     void settingsThatWouldHaveNoEffectAreRefused(String json, String message) {
-        assertThatThrownBy(() -> StreamMetadata.truncateBefore(ByteString.copyFromUtf8(json)))
+        assertThatThrownBy(() -> StreamMetadata.settings(ByteString.copyFromUtf8(json)).truncateBefore())
                 .isInstanceOf(RefusedException.class)
                 .hasMessageContaining(message);
     }

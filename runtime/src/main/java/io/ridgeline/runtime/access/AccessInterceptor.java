@@ -59,7 +59,9 @@ public final class AccessInterceptor implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         Caller caller = Caller.of(call, headers);
-        if (!access.isEnabled()) {
+        if (caller.isNode()) {
+            return Contexts.interceptCall(contextOf(caller, User.NODE), call, headers, next);
+        } else if (!access.isEnabled()) {
             return Contexts.interceptCall(contextOf(caller, User.ANYONE), call, headers, next);
         }
         return switch (access.authenticate(caller.credentials())) {

@@ -27,6 +27,7 @@ public final class CallAccess {
     private final String address;
     private final List<String> sharedKeys;
     private final boolean operatesAllStreams;
+    private final boolean seesInternalStreams;
     private final BiConsumer<String, String> onDenied;
 
     /// @param sharedKeys the prefixes of partition keys under which every writer may use tags
@@ -42,6 +43,7 @@ public final class CallAccess {
         this.sharedKeys = sharedKeys;
         this.operatesAllStreams = operatesAllStreams || !user.isLimited();
         this.address = address;
+        this.seesInternalStreams = user.isNode();
         this.user = user;
         this.onDenied = onDenied;
     }
@@ -74,7 +76,8 @@ public final class CallAccess {
 
     /// {@return whether the call may see an event}
     public boolean canSee(Events event) {
-        return !InternalStreams.contains(event.stream()) && user.mayAccess(event.stream());
+        return (seesInternalStreams || !InternalStreams.contains(event.stream()))
+                && user.mayAccess(event.stream());
     }
 
     /// {@return whether the call may see a stream}

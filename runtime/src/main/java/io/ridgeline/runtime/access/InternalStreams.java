@@ -9,10 +9,13 @@ public final class InternalStreams {
     /// The stream of the consumer groups, and its partition key.
     public static final String GROUPS = "$groups";
 
+    /// The stream of the rules of retention, and its partition key.
+    public static final String RETENTION = "$retention";
+
     private InternalStreams() {}
 
     /// {@return whether a stream is one of these}
     public static boolean contains(String stream) {
-        return stream.equals(SCHEMAS) || stream.equals(GROUPS);
+        return stream.equals(SCHEMAS) || stream.equals(GROUPS) || stream.equals(RETENTION);
     }
 }

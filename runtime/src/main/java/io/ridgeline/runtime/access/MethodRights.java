@@ -4,6 +4,7 @@ import io.grpc.MethodDescriptor;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.RetentionGrpc;
 import io.ridgeline.api.v1.SchemaRegistryGrpc;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +27,7 @@ final class MethodRights {
                     EventStoreGrpc.getGetRoutingMethod(),
                     AdminGrpc.getGetStatusMethod(),
                     SchemaRegistryGrpc.getListSchemasMethod(),
+                    RetentionGrpc.getListRetentionRulesMethod(),
                     ConsumerGroupsGrpc.getCreateGroupMethod(),
                     ConsumerGroupsGrpc.getListGroupsMethod(),
                     ConsumerGroupsGrpc.getGetGroupMethod(),
@@ -51,6 +53,7 @@ final class MethodRights {
                             name.equals(ConsumerGroupsGrpc.getConsumeMethod().getFullMethodName())
                                     ? Permission.READ
                                     : Permission.OPERATE;
+                    case RetentionGrpc.SERVICE_NAME -> Permission.TRIM;
                     default -> Permission.MANAGE_USERS;
                 });
     }

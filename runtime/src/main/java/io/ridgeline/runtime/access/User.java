@@ -16,6 +16,9 @@ public record User(String name, Set<Role> roles, List<String> streamPrefixes) {
     /// Everybody, while authentication is not enabled.
     static final User ANYONE = new User("anyone", Set.of(Role.ADMIN), List.of());
 
+    /// The node itself.
+    static final User NODE = new User("node", Set.of(Role.ADMIN), List.of());
+
     public User {
         roles = Set.copyOf(roles);
         streamPrefixes = List.copyOf(streamPrefixes);
@@ -58,6 +61,12 @@ public record User(String name, Set<Role> roles, List<String> streamPrefixes) {
                         prefix.length() > name.length()
                                 && prefix.startsWith(name)
                                 && !Character.isLetterOrDigit(prefix.codePointAt(name.length())));
+    }
+
+    /// {@return whether this is [#NODE]}
+    @SuppressWarnings("ReferenceEquality") // An identity provider could issue an equal value.
+    boolean isNode() {
+        return this == NODE;
     }
 
     /// {@return whether the user is limited to some streams}

@@ -69,6 +69,8 @@ final class ConfigValidator {
         size("scrub.rate", config.scrub().rate(), 0, 1_024 * MEBIBYTE);
         upToAYear("scrub.pause", config.scrub().pause());
         upToAYear("groups.history", config.groups().history());
+        upToAYear("retention.interval", config.retention().interval());
+        number("retention.trims-per-second", config.retention().trimsPerSecond(), 0, 100_000);
         require(
                 LEVELS.contains(config.log().level()),
                 "log.level",

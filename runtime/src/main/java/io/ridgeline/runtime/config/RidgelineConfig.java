@@ -126,6 +126,9 @@ public interface RidgelineConfig {
     /// Consumer groups.
     Groups groups();
 
+    /// The enforcement of the rules of retention.
+    Retention retention();
+
     /// The schemas of events.
     Schema schema();
 
@@ -230,6 +233,19 @@ public interface RidgelineConfig {
         /// those of that time, so keep it above the interval between backups.
         @WithDefault("2d")
         Duration history();
+    }
+
+    /// The enforcement of the rules of retention.
+    interface Retention {
+        /// The time between two searches for events to delete; 1 s to 365 days. Each trim stays in
+        /// the log, so a longer time leaves less behind.
+        @WithDefault("1m")
+        Duration interval();
+
+        /// The highest number of trims per second, up to 100,000; 0 keeps this node from enforcing
+        /// the rules.
+        @WithDefault("1000")
+        int trimsPerSecond();
     }
 
     /// The gRPC protocol of KurrentDB.

@@ -45,6 +45,9 @@ enum HealthCode {
     GROUP_STALLED(
             false,
             "Run 'ridgeline group show NAME', and start or check the members. Delete a group that is not needed."),
+    RETENTION_STALLED(
+            false,
+            "Let the group catch up, or delete it. To delete events that it has not handled, set the rule with --ignore-groups."),
     GROUP_STREAMS_PARKED(
             false,
             "Find the errors with 'ridgeline group parked NAME', fix the handler, and run 'ridgeline group retry NAME --all'."),

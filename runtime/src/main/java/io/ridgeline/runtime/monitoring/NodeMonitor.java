@@ -15,6 +15,7 @@ import io.ridgeline.runtime.context.PeerMessages;
 import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.memory.MemoryUse;
+import io.ridgeline.runtime.retention.RetentionService;
 import io.ridgeline.runtime.shard.EntrySizes;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.ShardLoop;
@@ -58,6 +59,7 @@ public final class NodeMonitor {
     private final SampleMeters meters;
     private final GroupChecks groupChecks;
     private final GroupMeters groupMeters;
+    private final RetentionChecks retentionChecks;
     private final ClockOffsets clocks;
     private final Map<ShardLoop, StatusRequest> requests = new HashMap<>();
     private final SortedMap<PartitionId, PartitionMonitor> partitions = new TreeMap<>();
@@ -76,6 +78,7 @@ public final class NodeMonitor {
             MonitoredNode node,
             NodeMetrics metrics,
             SecurityChecks security,
+            RetentionService retention,
             MeterRegistry registry) {
         this.security = security;
         this.node = node;
@@ -84,6 +87,8 @@ public final class NodeMonitor {
         meters = new SampleMeters(registry);
         groupChecks = new GroupChecks(config.stalledAfter());
         groupMeters = new GroupMeters(registry, groupChecks);
+        retentionChecks = new RetentionChecks(retention, config.stalledAfter());
+        retentionChecks.register(registry);
         PeerMessages messages = node.context().peerMessages();
         clocks = new ClockOffsets(messages::send, System::currentTimeMillis);
         messages.register(PeerMessageType.CLOCK, clocks::onMessage);
@@ -161,6 +166,7 @@ public final class NodeMonitor {
         findings.checkReaders(node.memory().share(MemoryUse.RESPONSES), subscribers);
         List<GroupStatus> groups = node.groups().ledGroups();
         groupChecks.check(groups, findings);
+        retentionChecks.check(findings, now);
         NodeDetails sample = next.addAllFindings(findings.toList()).build();
         meters.update(sample, subscribers);
         groupMeters.update(groups);

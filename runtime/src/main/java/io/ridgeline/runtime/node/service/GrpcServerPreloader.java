@@ -5,6 +5,7 @@ import io.quarkus.runtime.annotations.Recorder;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.RetentionGrpc;
 import io.ridgeline.api.v1.SchemaRegistryGrpc;
 import io.ridgeline.api.v1.UsersGrpc;
 
@@ -20,5 +21,6 @@ public class GrpcServerPreloader {
         SchemaRegistryGrpc.getServiceDescriptor();
         UsersGrpc.getServiceDescriptor();
         ConsumerGroupsGrpc.getServiceDescriptor();
+        RetentionGrpc.getServiceDescriptor();
     }
 }

@@ -10,6 +10,7 @@ import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
 import io.ridgeline.runtime.access.AccessControl;
+import io.ridgeline.runtime.access.Caller;
 import io.ridgeline.runtime.access.audit.AuditLog;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.local.LocalApi;
@@ -20,6 +21,7 @@ import io.ridgeline.runtime.monitoring.NodeMetrics;
 import io.ridgeline.runtime.monitoring.NodeMonitor;
 import io.ridgeline.runtime.monitoring.SecurityChecks;
 import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.retention.RetentionService;
 import io.ridgeline.runtime.thread.Threads;
 import io.smallrye.config.SmallRyeConfig;
 import jakarta.enterprise.event.Observes;
@@ -56,7 +58,8 @@ final class NodeBeans {
             NodeMetrics metrics,
             MeterRegistry registry,
             AccessControl access,
-            ClientTls tls) {
+            ClientTls tls,
+            RetentionService retention) {
         SecurityChecks security =
                 new SecurityChecks(
                         access,
@@ -64,7 +67,7 @@ final class NodeBeans {
                         tls::certificates,
                         node.configuration().values().monitoring().stuckAfter());
         security.register(registry);
-        return new NodeMonitor(node.monitored(), metrics, security, registry);
+        return new NodeMonitor(node.monitored(), metrics, security, retention, registry);
     }
 
     @Produces
@@ -128,6 +131,16 @@ final class NodeBeans {
         return service.getClass().getPackageName().equals(NodeBeans.class.getPackageName());
     }
 
+    @Produces
+    @Singleton
+    RetentionService retention(Node node, LocalApi local) {
+        return new RetentionService(
+                node.features().context(),
+                node.features().reads(),
+                node.configuration().values().retention(),
+                () -> local.channel(Caller.NODE));
+    }
+
     void close(@Disposes LocalApi local) {
         local.close();
     }
@@ -137,13 +150,15 @@ final class NodeBeans {
             Node node,
             NodeMonitor monitor,
             Diagnostics diagnostics,
-            AccessControl access) {
+            AccessControl access,
+            RetentionService retention) {
         diagnostics.start();
         node.configuration().warnings().forEach(LOG::warn);
 
         access.setDelegatedLogins(node::delegatedLogins);
         node.start();
         monitor.start();
+        retention.start();
         // Uses another thread, since that of the transport may report the failure.
         node.onFailure(failure -> Threads.start("shutdown", () -> shutDown(node, failure)));
     }

@@ -1,12 +1,12 @@
-package io.ridgeline.cli.group;
+package io.ridgeline.cli.command;
 
 import picocli.CommandLine.Option;
 
 /// The options of a command that cannot be undone.
-final class Confirmation {
+public final class Confirmation {
     @Option(names = "--dry-run", description = "Change nothing; print what would happen.")
-    boolean dryRun;
+    public boolean dryRun;
 
     @Option(names = "--yes", description = "Do not ask.")
-    boolean yes;
+    public boolean yes;
 }

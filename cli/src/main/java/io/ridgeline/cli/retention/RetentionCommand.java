@@ -1,0 +1,41 @@
+package io.ridgeline.cli.retention;
+
+import io.ridgeline.cli.command.ClientCommand;
+import io.ridgeline.cli.command.CommandGroup;
+import io.ridgeline.cli.output.Table;
+import io.ridgeline.client.RetentionRule;
+import io.ridgeline.client.RidgelineClient;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/// `ridgeline retention`.
+@Command(
+        name = "retention",
+        description = "Delete old events by rules.",
+        footer = {
+            "",
+            "Each stream follows the rule with the longest prefix. A rule trims: it is not erasure."
+        },
+        subcommands = {SetCommand.class, RetentionCommand.ListRules.class, RemoveCommand.class})
+public final class RetentionCommand extends CommandGroup {
+    @Command(name = "list", description = "List the rules.")
+    static final class ListRules extends ClientCommand {
+        @Override
+        public Integer call() {
+            List<RetentionRule> rules;
+            try (RidgelineClient client = connect()) {
+                rules = client.retention().list();
+            }
+            if (common.json) {
+                rules.forEach(rule -> printJson(RuleText.json(rule)));
+            } else if (rules.isEmpty()) {
+                printLine("no rules");
+            } else {
+                Table table = new Table("streams", "keep");
+                rules.forEach(rule -> table.row(RuleText.streams(rule), RuleText.limits(rule)));
+                terminal().print(table);
+            }
+            return 0;
+        }
+    }
+}

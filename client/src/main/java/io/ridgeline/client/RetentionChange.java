@@ -1,0 +1,58 @@
+package io.ridgeline.client;
+
+import java.util.List;
+import java.util.Optional;
+
+/// The result of a command for a [RetentionRule], or of its dry run.
+public final class RetentionChange {
+    private final io.ridgeline.api.v1.RetentionChange message;
+
+    RetentionChange(io.ridgeline.api.v1.RetentionChange message) {
+        this.message = message;
+    }
+
+    /// {@return false if the rules were in the wanted state already}
+    public boolean isChanged() {
+        return message.getChanged();
+    }
+
+    /// {@return the rule for the same streams before the command}
+    public Optional<RetentionRule> previous() {
+        return message.hasPrevious()
+                ? Optional.of(new RetentionRule(message.getPrevious()))
+                : Optional.empty();
+    }
+
+    /// {@return for a dry run, the number of events that would be deleted now}
+    public long events() {
+        return message.getPreview().getEvents();
+    }
+
+    /// {@return the size of the data and metadata of those [#events]}
+    public long bytes() {
+        return message.getPreview().getBytes();
+    }
+
+    /// {@return up to ten streams of those [#events]}
+    public List<String> streams() {
+        return message.getPreview().getStreamsList();
+    }
+
+    /// {@return for a dry run, the number of further events that would be deleted once consumer
+    /// groups have handled them}
+    public long waitingEvents() {
+        return message.getPreview().getWaitingEvents();
+    }
+
+    /// {@return up to ten groups of those [#waitingEvents]; none for a user who is limited to some
+    /// streams}
+    public List<String> groups() {
+        return message.getPreview().getGroupsList();
+    }
+
+    /// {@return whether a dry run has counted all events} It ends after some seconds; its numbers
+    /// are then lower bounds.
+    public boolean isComplete() {
+        return message.getPreview().getComplete();
+    }
+}

@@ -1,0 +1,119 @@
+package io.ridgeline.client;
+
+import io.ridgeline.client.internal.Utf8;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/// The events that some streams keep. Immutable.
+///
+/// ```java
+/// client.retention().set(RetentionRule.ofPrefix("sensor-").withMaxAge(Duration.ofDays(90)));
+/// ```
+///
+/// Each stream follows one rule: that with its whole name, or else with the longest prefix. A rule
+/// without limits keeps everything, and so exempts its streams from shorter prefixes.
+public final class RetentionRule {
+    private final io.ridgeline.api.v1.RetentionRule message;
+
+    RetentionRule(io.ridgeline.api.v1.RetentionRule message) {
+        this.message = message;
+    }
+
+    /// {@return a rule without limits for the streams whose names begin with a prefix, under any
+    /// partition key}
+    ///
+    /// @param prefix empty for all streams
+    public static RetentionRule ofPrefix(String prefix) {
+        return new RetentionRule(
+                io.ridgeline.api.v1.RetentionRule.newBuilder()
+                        .setPrefix(Utf8.checked(prefix))
+                        .build());
+    }
+
+    /// {@return a rule without limits for the streams with exactly this name}
+    public static RetentionRule ofStream(String name) {
+        return new RetentionRule(ofPrefix(name).message.toBuilder().setWholeName(true).build());
+    }
+
+    /// {@return this rule with a limit on the age of events, which counts from their commit time}
+    ///
+    /// @param age from a second to 100 years; rounded up to whole seconds
+    /// @throws IllegalArgumentException if it is not positive
+    public RetentionRule withMaxAge(Duration age) {
+        if (age.isNegative() || age.isZero()) {
+            throw new IllegalArgumentException("the age " + age + " is not above 0");
+        }
+        return new RetentionRule(
+                message.toBuilder()
+                        .setMaxAgeSeconds(age.plusNanos(999_999_999).toSeconds())
+                        .build());
+    }
+
+    /// {@return this rule with a limit on the number of events in each stream}
+    ///
+    /// @throws IllegalArgumentException if it is below 1
+    public RetentionRule withMaxCount(long count) {
+        if (count < 1) {
+            throw new IllegalArgumentException("the count " + count + " is below 1");
+        }
+        return new RetentionRule(message.toBuilder().setMaxCount(count).build());
+    }
+
+    /// {@return this rule, but also deleting the events that consumer groups have not handled yet}
+    public RetentionRule ignoringGroups() {
+        return new RetentionRule(message.toBuilder().setIgnoreGroups(true).build());
+    }
+
+    /// {@return the beginning of the names, or the whole name}
+    public String prefix() {
+        return message.getPrefix();
+    }
+
+    /// {@return whether the [#prefix] is the whole name}
+    public boolean isWholeName() {
+        return message.getWholeName();
+    }
+
+    /// {@return the age at which events are deleted}
+    public Optional<Duration> maxAge() {
+        return Optional.of(Duration.ofSeconds(message.getMaxAgeSeconds()))
+                .filter(age -> !age.isZero());
+    }
+
+    /// {@return the number of the newest events that each stream keeps}
+    public OptionalLong maxCount() {
+        return message.getMaxCount() == 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(message.getMaxCount());
+    }
+
+    /// {@return whether it deletes events that consumer groups have not handled yet}
+    public boolean ignoresGroups() {
+        return message.getIgnoreGroups();
+    }
+
+    io.ridgeline.api.v1.RetentionRule toMessage() {
+        return message;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof RetentionRule rule && message.equals(rule.message);
+    }
+
+    @Override
+    public int hashCode() {
+        return message.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return (isWholeName() ? "stream " : "prefix ")
+                + prefix()
+                + maxAge().map(age -> ", max age " + age).orElse("")
+                + (maxCount().isPresent() ? ", max count " + message.getMaxCount() : "")
+                + (ignoresGroups() ? ", ignores groups" : "");
+    }
+}

@@ -1,0 +1,48 @@
+package io.ridgeline.runtime.node.service;
+
+import static io.ridgeline.runtime.call.UnaryResponses.answer;
+
+import io.grpc.stub.StreamObserver;
+import io.quarkus.grpc.GrpcService;
+import io.ridgeline.api.v1.ListRetentionRulesRequest;
+import io.ridgeline.api.v1.ListRetentionRulesResponse;
+import io.ridgeline.api.v1.RemoveRetentionRuleRequest;
+import io.ridgeline.api.v1.RetentionChange;
+import io.ridgeline.api.v1.RetentionGrpc;
+import io.ridgeline.api.v1.SetRetentionRuleRequest;
+import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.access.audit.AuditLog;
+import io.ridgeline.runtime.retention.RetentionService;
+
+/// The gRPC service for the rules of retention.
+@GrpcService
+public final class RetentionRulesService extends RetentionGrpc.RetentionImplBase {
+    private final RetentionService retention;
+    private final AuditLog audit;
+
+    RetentionRulesService(RetentionService retention, AuditLog audit) {
+        this.retention = retention;
+        this.audit = audit;
+    }
+
+    @Override
+    public void setRetentionRule(
+            SetRetentionRuleRequest request, StreamObserver<RetentionChange> observer) {
+        answer(audit.begin(request, observer), () -> retention.set(request, CallAccess.current()));
+    }
+
+    @Override
+    public void removeRetentionRule(
+            RemoveRetentionRuleRequest request, StreamObserver<RetentionChange> observer) {
+        answer(
+                audit.begin(request, observer),
+                () -> retention.remove(request, CallAccess.current()));
+    }
+
+    @Override
+    public void listRetentionRules(
+            ListRetentionRulesRequest request,
+            StreamObserver<ListRetentionRulesResponse> observer) {
+        answer(observer, () -> retention.list(request, CallAccess.current()));
+    }
+}
