@@ -56,6 +56,8 @@ public final class Comparison implements Callable<Integer> {
                     List.of("--seconds", "--warm-up"),
                     "--searches",
                     List.of("--in-postgres"),
+                    "--retention",
+                    List.of("--in-postgres"),
                     "--commands",
                     List.of("--nodes"),
                     "--targets",
@@ -183,8 +185,14 @@ public final class Comparison implements Callable<Integer> {
     boolean withSearches;
 
     @Option(
+            names = "--retention",
+            description = "Only measure what deleted events leave behind. Prints a table.")
+    boolean onlyRetention;
+
+    @Option(
             names = "--in-postgres",
-            description = "For --searches: the nodes use PostgreSQL, with a tenth of the events.")
+            description =
+                    "For --searches and --retention: the nodes use PostgreSQL, with a tenth of the events.")
     boolean inPostgres;
 
     private final Map<String, String> ratios = new LinkedHashMap<>();
@@ -206,8 +214,9 @@ public final class Comparison implements Callable<Integer> {
         if (growth.stream().anyMatch(millions -> millions < 1)) {
             throw new ParameterException(spec.commandLine(), "--growth takes numbers from 1");
         }
-        if (inPostgres && !withSearches) {
-            throw new ParameterException(spec.commandLine(), "--in-postgres needs --searches");
+        if (inPostgres && !withSearches && !onlyRetention) {
+            throw new ParameterException(
+                    spec.commandLine(), "--in-postgres needs --searches or --retention");
         }
         boolean isUsual =
                 MODES.keySet().stream()
@@ -225,6 +234,12 @@ public final class Comparison implements Callable<Integer> {
             inNewFolder((_, folder) ->
                     System.out.print(
                             new WritesTable(root, previous, folder, seconds, warmUpSeconds)
+                                    .measure()));
+        }
+        if (onlyRetention) {
+            inNewFolder((contenders, folder) ->
+                    System.out.print(
+                            new RetentionTable(root, folder, storage(contenders, folder))
                                     .measure()));
         }
         if (onlyGroups) {
@@ -294,12 +309,18 @@ public final class Comparison implements Callable<Integer> {
     }
 
     private void measureSearches(List<Contender> contenders, Path folder) throws IOException {
-        PostgreSql database = null;
-        if (inPostgres) {
-            database = new PostgreSql(folder, false, seconds);
-            contenders.add(database);
+        System.out.println(new SearchTable(root, folder, storage(contenders, folder)).measure());
+    }
+
+    /// {@return the server in which the nodes store their events; null for files}
+    private @Nullable PostgreSql storage(List<Contender> contenders, Path folder)
+            throws IOException {
+        if (!inPostgres) {
+            return null;
         }
-        System.out.println(new SearchTable(root, folder, database).measure());
+        PostgreSql database = new PostgreSql(folder, false, seconds);
+        contenders.add(database);
+        return database;
     }
 
     private void compareWithBaseline(List<Contender> contenders, Path folder) throws IOException {

@@ -144,6 +144,26 @@ final class PostgreSql implements Contender {
         return Processes.run(psql("-At", "-c", statement)).strip();
     }
 
+    /// {@return the options of a node that stores its events in a schema of this server}
+    List<String> nodeOptions(String schema) {
+        return List.of(
+                "-Dridgeline.storage.type=postgres",
+                "-Dridgeline.storage.postgres.url=" + jdbcUrl(),
+                "-Dridgeline.storage.postgres.username=postgres",
+                "-Dridgeline.storage.postgres.schema=" + schema);
+    }
+
+    /// {@return the size of a schema's tables and indexes, without the space that later rows would
+    /// reuse}
+    long compactedBytes(String schema) throws IOException {
+        String tables =
+                "from pg_class where relkind = 'r' and relnamespace = '"
+                        + schema
+                        + "'::regnamespace";
+        sql("vacuum full " + sql("select string_agg(oid::regclass::text, ',') " + tables));
+        return Long.parseLong(sql("select sum(pg_total_relation_size(oid)) " + tables));
+    }
+
     /// {@return the URL of the primary}
     String jdbcUrl() {
         return "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres".formatted(port);

@@ -132,6 +132,15 @@ final class RidgelineCluster implements RatedContender {
                 Processes.run(bench(what, "--seconds", Integer.toString(seconds))));
     }
 
+    /// {@return the size of the objects that a single node uses, after a garbage collection}
+    long liveHeapBytes() throws IOException {
+        String jcmd = Path.of(Processes.java()).resolveSibling("jcmd").toString();
+        String histogram =
+                Processes.run(List.of(jcmd, Long.toString(process.pid()), "GC.class_histogram"))
+                        .strip();
+        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
+    }
+
     /// {@return the CPU time that all nodes have taken so far}
     double cpuSeconds() {
         ProcessHandle main = process.toHandle();

@@ -107,15 +107,7 @@ final class SearchTable {
         return database == null
                 ? new RidgelineCluster(root, own, 1, 0, 0)
                 : new RidgelineCluster(
-                        root,
-                        own,
-                        1,
-                        0,
-                        0,
-                        "-Dridgeline.storage.type=postgres",
-                        "-Dridgeline.storage.postgres.url=" + database.jdbcUrl(),
-                        "-Dridgeline.storage.postgres.username=postgres",
-                        "-Dridgeline.storage.postgres.schema=" + name);
+                        root, own, 1, 0, 0, database.nodeOptions(name).toArray(String[]::new));
     }
 
     /// Writes streams of ten events, with the hits at even distances between them.
