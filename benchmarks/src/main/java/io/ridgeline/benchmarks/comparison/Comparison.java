@@ -41,29 +41,18 @@ public final class Comparison implements Callable<Integer> {
 
     /// The modes that replace the usual comparison, with the other options that each one accepts.
     private static final Map<String, List<String>> MODES =
-            Map.of(
-                    "--baseline",
-                    List.of("--seconds", "--warm-up", "--rounds"),
-                    "--growth",
-                    List.of("--seconds", "--warm-up"),
-                    "--writes",
-                    List.of("--seconds", "--warm-up", "--previous"),
-                    "--order",
-                    List.of("--seconds", "--previous"),
-                    "--groups",
-                    List.of("--seconds"),
-                    "--http",
-                    List.of("--seconds", "--warm-up"),
-                    "--searches",
-                    List.of("--in-postgres"),
-                    "--retention",
-                    List.of("--in-postgres"),
-                    "--commands",
-                    List.of("--nodes"),
-                    "--targets",
-                    List.of("--previous"),
-                    "--turns",
-                    List.of("--seconds", "--warm-up", "--nodes"));
+            Map.ofEntries(
+                    Map.entry("--baseline", List.of("--seconds", "--warm-up", "--rounds")),
+                    Map.entry("--growth", List.of("--seconds", "--warm-up")),
+                    Map.entry("--writes", List.of("--seconds", "--warm-up", "--previous")),
+                    Map.entry("--order", List.of("--seconds", "--previous")),
+                    Map.entry("--groups", List.of("--seconds")),
+                    Map.entry("--http", List.of("--seconds", "--warm-up")),
+                    Map.entry("--searches", List.of("--in-postgres")),
+                    Map.entry("--retention", List.of("--in-postgres")),
+                    Map.entry("--commands", List.of("--nodes")),
+                    Map.entry("--targets", List.of("--previous")),
+                    Map.entry("--turns", List.of("--seconds", "--warm-up", "--nodes")));
 
     @Spec CommandSpec spec;
 

@@ -43,7 +43,8 @@ class StreamMetadataTest {
                     {"$maxCount": "1"}            | whole number from 1
                     """)
     void settingsThatWouldHaveNoEffectAreRefused(String json, String message) {
-        assertThatThrownBy(() -> StreamMetadata.settings(ByteString.copyFromUtf8(json)).truncateBefore())
+        assertThatThrownBy(() ->
+                        StreamMetadata.settings(ByteString.copyFromUtf8(json)).truncateBefore())
                 .isInstanceOf(RefusedException.class)
                 .hasMessageContaining(message);
     }

@@ -1,5 +1,7 @@
 package io.ridgeline.it.compatibility.data;
 
+import io.ridgeline.api.v1.RetentionRule;
+
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.GroupHandler;
 import io.ridgeline.client.GroupMember;
@@ -14,12 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Records opaque checkpoints, each with the events that follow it, and a consumer group. Unlike
+/// Records opaque checkpoints, each with the events that follow it, a consumer group, and a rule of retention. Unlike
 /// [FeatureWorkload], it does not compile against 7dbcdf86, which lacks the cluster order.
 final class OrderWorkload {
     static final String FILE = "opaque-checkpoints.txt";
 
-    static final String GROUPS_FILE = "groups.txt";
+    static final String GROUPS_FILE = "groups.txt"; static final String RETENTION_FILE = "retention.txt";
 
     private OrderWorkload() {}
 
@@ -40,7 +42,10 @@ final class OrderWorkload {
                     Path.of(arguments[1], FILE),
                     checkpoints.stream().map(each -> line(client, each)).toList());
             parkAStream(client);
-            Files.write(Path.of(arguments[1], GROUPS_FILE), groups(client));
+            // It covers no stream, so the other results hold.
+client.retention().set(RetentionRule.ofPrefix("expiring-").withMaxAge(Duration.ofDays(90)).withMaxCount(7));
+Files.writeString(Path.of(arguments[1], RETENTION_FILE), client.retention().list() + "\n");
+Files.write(Path.of(arguments[1], GROUPS_FILE), groups(client));
         }
     }
 
