@@ -50,7 +50,7 @@ final class RetentionTable {
     String measure() throws IOException {
         return
 """
-| %,d deleted events in | bytes left by each | heap after a start, by quarter | time to start, by quarter |
+| %,d deleted events in | bytes left by each | heap after a start, by quarter | CPU time to start, by quarter |
 | --- | --- | --- | --- |
 """
                         .formatted(STAGES * stageEvents)
@@ -66,9 +66,7 @@ final class RetentionTable {
                 appendAndExpire(node, stage * stageEvents, streams);
                 long diskBytes = settledBytes(name);
                 node.close();
-                long began = System.nanoTime();
-                node = start(name);
-                double startSeconds = (System.nanoTime() - began) / 1e9;
+                node = start(name); double startSeconds = node.cpuSeconds();
                 stages.add(new Stage(diskBytes, node.liveHeapBytes(), startSeconds));
                 // Standard output has nothing but the table.
                 System.err.println(title + ": " + stages.getLast());

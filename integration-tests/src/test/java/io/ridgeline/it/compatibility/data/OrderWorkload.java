@@ -1,6 +1,6 @@
 package io.ridgeline.it.compatibility.data;
 
-import io.ridgeline.api.v1.RetentionRule;
+import io.ridgeline.client.RetentionRule;
 
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.GroupHandler;
