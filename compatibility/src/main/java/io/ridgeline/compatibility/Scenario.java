@@ -159,11 +159,12 @@ final class Scenario {
             run("import {folder}/cloudevents.json --from cloudevents");
         }
         run("trim order-1 --keep-last 2 --yes");
-if (transcript.has("retention set")) {
-run("retention set order- --max-count 1 --max-age 90d --dry-run");
-run("retention set sensor- --max-count 5 --max-age 90d --yes");
-run("retention list");
-run("retention remove sensor-"); }
+        if (transcript.has("retention set")) {
+            run("retention set order- --max-count 1 --max-age 90d --dry-run");
+            run("retention set sensor- --max-count 5 --max-age 90d --yes");
+            run("retention list");
+            run("retention remove sensor-");
+        }
         Json appended = run("append poison-1 --type Poison --data 1");
         transcript.set(
                 "event", first(appended, ".partition") + ":0:" + first(appended, ".lastSequence"));

@@ -66,7 +66,8 @@ final class RetentionTable {
                 appendAndExpire(node, stage * stageEvents, streams);
                 long diskBytes = settledBytes(name);
                 node.close();
-                node = start(name); double startSeconds = node.cpuSeconds();
+                node = start(name);
+                double startSeconds = node.cpuSeconds();
                 stages.add(new Stage(diskBytes, node.liveHeapBytes(), startSeconds));
                 // Standard output has nothing but the table.
                 System.err.println(title + ": " + stages.getLast());

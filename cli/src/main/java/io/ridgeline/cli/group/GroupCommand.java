@@ -1,11 +1,10 @@
 package io.ridgeline.cli.group;
 
-import io.ridgeline.cli.command.Confirmation;
-
 import io.ridgeline.admin.GroupDeletion;
 import io.ridgeline.admin.GroupPause;
 import io.ridgeline.admin.OperationContext;
 import io.ridgeline.cli.command.CommandGroup;
+import io.ridgeline.cli.command.Confirmation;
 import io.ridgeline.client.RidgelineClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

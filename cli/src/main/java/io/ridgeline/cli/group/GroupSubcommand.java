@@ -1,9 +1,8 @@
 package io.ridgeline.cli.group;
 
-import io.ridgeline.cli.command.Confirmation;
-
 import io.ridgeline.admin.OperationResult;
 import io.ridgeline.cli.command.ClientCommand;
+import io.ridgeline.cli.command.Confirmation;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -1,9 +1,8 @@
 package io.ridgeline.cli.group;
 
-import io.ridgeline.cli.command.Confirmation;
-
 import io.ridgeline.admin.GroupReset;
 import io.ridgeline.admin.OperationContext;
+import io.ridgeline.cli.command.Confirmation;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.StartValue;
 import io.ridgeline.cli.command.TimeOptions;

@@ -1,10 +1,9 @@
 package io.ridgeline.cli.group;
 
-import io.ridgeline.cli.command.Confirmation;
-
 import io.ridgeline.admin.GroupText;
 import io.ridgeline.admin.OperationContext;
 import io.ridgeline.admin.ParkedChange;
+import io.ridgeline.cli.command.Confirmation;
 import io.ridgeline.client.ParkedSelection;
 import io.ridgeline.client.RidgelineClient;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 package io.ridgeline.runtime.retention;
 
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.api.v1.ListRetentionRulesResponse;
 import io.ridgeline.api.v1.RetentionRule;
 import io.ridgeline.api.v1.RetentionRuleStatus;
 import io.ridgeline.runtime.refusal.Refusal;

@@ -1,11 +1,10 @@
 package io.ridgeline.it.compatibility.data;
 
-import io.ridgeline.client.RetentionRule;
-
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.GroupHandler;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.io.IOException;
@@ -16,12 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Records opaque checkpoints, each with the events that follow it, a consumer group, and a rule of retention. Unlike
-/// [FeatureWorkload], it does not compile against 7dbcdf86, which lacks the cluster order.
+/// Records opaque checkpoints, each with the events that follow it, a consumer group, and a rule of
+/// retention. Unlike [FeatureWorkload], it does not compile against 7dbcdf86, which lacks the
+/// cluster order.
 final class OrderWorkload {
     static final String FILE = "opaque-checkpoints.txt";
 
-    static final String GROUPS_FILE = "groups.txt"; static final String RETENTION_FILE = "retention.txt";
+    static final String GROUPS_FILE = "groups.txt";
+    static final String RETENTION_FILE = "retention.txt";
 
     private OrderWorkload() {}
 
@@ -43,9 +44,14 @@ final class OrderWorkload {
                     checkpoints.stream().map(each -> line(client, each)).toList());
             parkAStream(client);
             // It covers no stream, so the other results hold.
-client.retention().set(RetentionRule.ofPrefix("expiring-").withMaxAge(Duration.ofDays(90)).withMaxCount(7));
-Files.writeString(Path.of(arguments[1], RETENTION_FILE), client.retention().list() + "\n");
-Files.write(Path.of(arguments[1], GROUPS_FILE), groups(client));
+            client.retention()
+                    .set(
+                            RetentionRule.ofPrefix("expiring-")
+                                    .withMaxAge(Duration.ofDays(90))
+                                    .withMaxCount(7));
+            Files.writeString(
+                    Path.of(arguments[1], RETENTION_FILE), client.retention().list() + "\n");
+            Files.write(Path.of(arguments[1], GROUPS_FILE), groups(client));
         }
     }
 

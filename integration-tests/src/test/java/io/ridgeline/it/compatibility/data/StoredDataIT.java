@@ -70,8 +70,11 @@ class StoredDataIT {
                     assertThat(OrderWorkload.groups(client))
                             .isEqualTo(stored.lines(OrderWorkload.GROUPS_FILE));
                 }
-                if (stored.has(OrderWorkload.RETENTION_FILE)) { assertThat(stored.lines(OrderWorkload.RETENTION_FILE)).containsExactly(client.retention().list().toString()); }
-if (stored.has("schemas.jsonl")) {
+                if (stored.has(OrderWorkload.RETENTION_FILE)) {
+                    assertThat(stored.lines(OrderWorkload.RETENTION_FILE))
+                            .containsExactly(client.retention().list().toString());
+                }
+                if (stored.has("schemas.jsonl")) {
                     checkOutput(stored, "schemas.jsonl", "schema", "list");
                     checkOutput(stored, "compatibility.jsonl", "schema", "compatibility");
                     checkOutput(stored, "audit.jsonl", "audit");
