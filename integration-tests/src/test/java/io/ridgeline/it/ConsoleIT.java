@@ -171,6 +171,14 @@ class ConsoleIT {
 
     /// Sends a request of the page, with the client certificate, and a token unless it is empty.
     private static JsonNode post(String token, String name, String json) throws Exception {
+        return sendWithCertificate(
+                HttpRequest.newBuilder(URI.create(console() + "api/" + name))
+                        .header("X-Ridgeline-Console", "true")
+                        .header("Authorization", "Bearer " + token)
+                        .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"'))));
+    }
+
+    private static JsonNode sendWithCertificate(HttpRequest.Builder request) throws Exception {
         JdkSslContext tls =
                 (JdkSslContext)
                         SslContextBuilder.forClient()
@@ -180,16 +188,13 @@ class ConsoleIT {
                                         certificates.clientCertificate().toFile(),
                                         certificates.clientKey().toFile())
                                 .build();
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(console() + "api/" + name))
-                        .header("X-Ridgeline-Console", "true")
-                        .header("Authorization", "Bearer " + token)
-                        .timeout(PATIENCE)
-                        .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
-                        .build();
         try (HttpClient http = HttpClient.newBuilder().sslContext(tls.context()).build()) {
             return new ObjectMapper()
-                    .readTree(http.send(request, HttpResponse.BodyHandlers.ofString()).body());
+                    .readTree(
+                            http.send(
+                                            request.timeout(PATIENCE).build(),
+                                            HttpResponse.BodyHandlers.ofString())
+                                    .body());
         }
     }
 
@@ -207,6 +212,23 @@ class ConsoleIT {
         awaitAnswer("", "events", "{'stream':'orders-1042'}", "PERMISSION_DENIED", "olga");
         awaitAnswer("", "streams", "{}", "orders-1042");
         assertThat(post("", "streams", "{'prefix':'<'}").get("items")).isEmpty();
+    }
+
+    @Test
+    void theHttpApiOnTheSamePortTakesACertificateOrAToken() throws Exception {
+        URI streams = URI.create(console()).resolve("/v1/streams");
+        URI stream = URI.create(streams + "/orders-1042");
+
+        assertThat(sendWithCertificate(HttpRequest.newBuilder(streams)).findValuesAsText("stream"))
+                .containsExactly("orders-1042");
+        assertThat(sendWithCertificate(HttpRequest.newBuilder(stream)).toString())
+                .contains("PERMISSION_DENIED", "olga");
+        assertThat(
+                        sendWithCertificate(
+                                        HttpRequest.newBuilder(stream)
+                                                .header("Authorization", "Bearer " + reader))
+                                .get("events"))
+                .hasSize(ORDER_EVENTS);
     }
 
     @Test
