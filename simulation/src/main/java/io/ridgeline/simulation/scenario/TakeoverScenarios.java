@@ -37,6 +37,11 @@ final class TakeoverScenarios {
                         new Scenario.Setup(3, 0, SyncMode.OVERLAPPING_BY_POSITION),
                         TakeoverScenarios::promiseInFlight),
                 new Scenario(
+                        "C5: a watermark names the index of an entry that differs",
+                        List.of("CONFIRM_BY_EPOCH"),
+                        new Scenario.Setup(3),
+                        TakeoverScenarios::watermarkAtStaleEntry),
+                new Scenario(
                         "C6: a coordinator restarts before the failure detector notices",
                         List.of("EPOCH_ENDS_WITH_RUN"),
                         new Scenario.Setup(3),
@@ -257,5 +262,21 @@ final class TakeoverScenarios {
         driver.heal(a, c);
         driver.forceTakeover(c);
         driver.run(1);
+    }
+
+    /// A appends X alone. B confirms its epoch start at the same index. A hears of that watermark
+    /// before it gets B's entry.
+    private static void watermarkAtStaleEntry(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        driver.isolate(a);
+        driver.append(a, driver.operation("x"));
+        driver.forceTakeover(b);
+        driver.run(0.5);
+        driver.hold(null, a, ReplicateWrite.class, ScenarioDriver.FOREVER);
+        driver.heal();
+        driver.run(2);
+        driver.endHolds();
+        driver.run(2);
     }
 }

@@ -22,7 +22,6 @@ class MutantsSimulation {
                 "ACK_AFTER_SYNC",
                 "ADOPT_BEST_LOG",
                 "CONDITIONS_CHECKED",
-                "CONFIRM_BY_EPOCH",
                 "CONFIRM_MATCHED_ONLY",
                 "CONFLICT_WAITS",
                 "CONTENT_COMPARED",
