@@ -122,6 +122,11 @@ class ValueFormsTest {
                     entry("PREFIX", PREFIXES),
                     entry("TYPES", PREFIXES),
                     entry(
+                            "AGE",
+                            Map.of(
+                                    "1.5d", "PT36H", "36 h\r", "PT36H", "30", "refused", "6m",
+                                    "refused")),
+                    entry(
                             "DURATION",
                             meaning(
                                     "PT1M30S", "90", "90s", "90 s", "90000ms", "1.5m", "1.5 min",

@@ -2,6 +2,7 @@ package io.ridgeline.cli.retention;
 
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.command.Confirmation;
+import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.Prefix;
 import io.ridgeline.client.RetentionChange;
 import io.ridgeline.client.RetentionRule;
@@ -14,9 +15,10 @@ import picocli.CommandLine.Parameters;
 abstract class RuleCommand extends ClientCommand {
     @Parameters(
             paramLabel = "PREFIX",
+            converter = Converters.Prefixes.class,
             description =
                     "The beginning of the streams' names; a * at its end is optional. '*' alone means all streams.")
-    String prefix = "";
+    Prefix prefix = new Prefix("");
 
     @Option(names = "--whole-name", description = "Take PREFIX as the whole name of a stream.")
     boolean isWholeName;
@@ -25,13 +27,13 @@ abstract class RuleCommand extends ClientCommand {
 
     /// {@return the rule without limits for the streams in the arguments}
     final RetentionRule streams() {
-        if (prefix.isEmpty()) {
+        if (prefix.text().isEmpty()) {
             // An unset variable in a script must not stand for every stream.
             throw usage("PREFIX is empty; for all streams, use '*'");
         }
         return isWholeName
-                ? RetentionRule.ofStream(prefix)
-                : RetentionRule.ofPrefix(new Prefix(prefix).withoutStar());
+                ? RetentionRule.ofStream(prefix.text())
+                : RetentionRule.ofPrefix(prefix.withoutStar());
     }
 
     /// Makes a change, unless this is a dry run.

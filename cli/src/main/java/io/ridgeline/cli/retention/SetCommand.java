@@ -1,14 +1,12 @@
 package io.ridgeline.cli.retention;
 
-import io.ridgeline.cli.command.DurationConverter;
+import io.ridgeline.cli.command.AgeConverter;
 import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 @Command(
         name = "set",
@@ -20,7 +18,7 @@ import picocli.CommandLine.TypeConversionException;
 final class SetCommand extends RuleCommand {
     @Option(
             names = "--max-age",
-            paramLabel = "TIME",
+            paramLabel = "AGE",
             converter = AgeConverter.class,
             description = "Delete events this long after their commit time, such as 90d.")
     @Nullable Duration maxAge;
@@ -40,20 +38,6 @@ final class SetCommand extends RuleCommand {
             names = "--ignore-groups",
             description = "Also delete events that consumer groups have not handled.")
     boolean ignoresGroups;
-
-    /// Elsewhere, a number alone is seconds. Here it would more likely mean days, and `6m` months.
-    static final class AgeConverter implements ITypeConverter<Duration> {
-        @Override
-        public Duration convert(String text) {
-            if (!text.strip().matches("[0-9.]+ ?(s|sec|min|h|d)")) {
-                throw new TypeConversionException(
-                        "'"
-                                + text
-                                + "' is not a number with one of the units d, h, min and s, as in 90d");
-            }
-            return new DurationConverter().convert(text);
-        }
-    }
 
     @Override
     public Integer call() {
