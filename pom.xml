@@ -86,6 +86,7 @@
     <archunit.version>1.5.0</archunit.version>
     <jmh.version>1.37</jmh.version>
     <kurrentdb.version>1.1.0</kurrentdb.version>
+    <aircompressor.version>2.0.3</aircompressor.version>
     <cloudevents.version>4.0.2</cloudevents.version>
     <slf4j.version>2.0.17</slf4j.version>
     <jmdns.version>3.6.3</jmdns.version>

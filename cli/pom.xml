@@ -41,6 +41,12 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <!-- Compresses backups: zstd in Java, without a native library to unpack. -->
+    <dependency>
+      <groupId>io.airlift</groupId>
+      <artifactId>aircompressor</artifactId>
+      <version>${aircompressor.version}</version>
+    </dependency>
     <!-- The sources of imports. -->
     <dependency>
       <groupId>org.postgresql</groupId>

@@ -45,6 +45,7 @@ final class ConfigurationPage {
             | `RIDGELINE_SERVER` | `localhost:8080` | The addresses that client commands connect to, separated by commas. |
             | `RIDGELINE_CA` |  | The file, in PEM, of the authority by which client commands verify servers. |
             | `RIDGELINE_TOKEN` |  | The token with which client commands log in. |
+            | `RIDGELINE_BACKUP_KEY` |  | The key of [encrypted backups](../operating/backup.md#encrypt). |
             """;
 
     private final SortedMap<String, String> defaults;

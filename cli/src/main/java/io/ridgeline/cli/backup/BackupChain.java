@@ -21,6 +21,8 @@ public final class BackupChain {
     private @Nullable BackupException damage;
 
     /// Reads the manifests.
+    ///
+    /// @throws BackupException if the key does not fit the folder
     public BackupChain(BackupFolder folder) {
         this.folder = folder;
         last = folder.lastNumber();
@@ -35,7 +37,15 @@ public final class BackupChain {
                 backups.add(new Backup(number, content.message(), content.file().getChecksum()));
             }
         } catch (BackupException e) {
-            damage = e;
+            if (e.concernsKey() && backups.isEmpty()) {
+                throw e;
+            }
+            damage =
+                    e.concernsKey()
+                            ? BackupException.damaged(
+                                    BackupFolder.manifestPath(backups.getLast().number() + 1),
+                                    "is not encrypted like the backup before it")
+                            : e;
         }
     }
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 public final class BackupCommand {
     @Mixin CommonOptions common = new CommonOptions();
 
-    private static JsonFields fields(Backup backup) {
+    private static JsonFields fields(BackupFolder folder, Backup backup) {
         JsonFields fields = new JsonFields();
         fields.put("backup", backup.number());
         fields.put("time", backup.time());
@@ -38,6 +38,7 @@ public final class BackupCommand {
         fields.put("addedEvents", backup.addedEvents());
         fields.put("addedBytes", backup.addedBytes());
         fields.put("position", backup.position());
+        fields.put("encrypted", folder.isEncrypted());
         return fields;
     }
 
@@ -60,7 +61,7 @@ public final class BackupCommand {
             progress.close();
             Backup backup = result.backup();
             if (common.json) {
-                JsonFields fields = fields(backup);
+                JsonFields fields = fields(folder, backup);
                 fields.put("copiedEvents", counted());
                 fields.put("silentNodes", result.silentNodes());
                 fields.putAll(
@@ -69,13 +70,14 @@ public final class BackupCommand {
                 return;
             }
             printLine(
-                    "backup %d of %s is complete: %,d events, of which %,d are new (%,d bytes)"
+                    "backup %d of %s is complete: %,d events, of which %,d are new (%,d bytes%s)"
                             .formatted(
                                     backup.number(),
                                     backup.time(),
                                     backup.events(),
                                     backup.addedEvents(),
-                                    backup.addedBytes()));
+                                    backup.addedBytes(),
+                                    folder.isEncrypted() ? ", encrypted" : ""));
             if (!result.silentNodes().isEmpty()) {
                 printLine(
                         "It has all events, but no time marks from %s; see 'ridgeline status'."
@@ -93,7 +95,7 @@ public final class BackupCommand {
             chain.incomplete()
                     .ifPresent(problem -> terminal().warn(ConsentOption.INCOMPLETE, problem));
             if (common.json) {
-                chain.backups().forEach(backup -> printJson(fields(backup)));
+                chain.backups().forEach(backup -> printJson(fields(folder, backup)));
             } else if (!chain.backups().isEmpty()) {
                 Table table = new Table("backup", "time", "events", "new events", "new bytes");
                 for (Backup backup : chain.backups()) {
@@ -145,7 +147,7 @@ public final class BackupCommand {
             consent.require(tally, terminal());
             Backup newest = chain.newest();
             if (common.json) {
-                JsonFields fields = fields(newest);
+                JsonFields fields = fields(folder, newest);
                 fields.put("intact", true);
                 fields.putAll(tally.fields());
                 printJson(fields);

@@ -13,7 +13,13 @@ public final class BackupException extends RuntimeException {
         /// The backup does not fit the cluster, the position, or this release.
         BACKUP_MISMATCH,
         /// The position at the requested time is not known exactly.
-        TIME_MARKS_MISSING
+        TIME_MARKS_MISSING,
+        /// The folder is encrypted, and no key is given.
+        BACKUP_KEY_MISSING,
+        /// The folder is encrypted with another key.
+        BACKUP_KEY_WRONG,
+        /// A key is given, but the folder is not encrypted.
+        BACKUP_NOT_ENCRYPTED
     }
 
     private final Code code;
@@ -33,5 +39,11 @@ public final class BackupException extends RuntimeException {
     /// {@return the kind of problem}
     public Code code() {
         return code;
+    }
+
+    boolean concernsKey() {
+        return code == Code.BACKUP_KEY_MISSING
+                || code == Code.BACKUP_KEY_WRONG
+                || code == Code.BACKUP_NOT_ENCRYPTED;
     }
 }

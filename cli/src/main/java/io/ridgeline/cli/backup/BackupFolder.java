@@ -1,6 +1,5 @@
 package io.ridgeline.cli.backup;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.ridgeline.admin.SystemErrors;
@@ -12,31 +11,21 @@ import io.ridgeline.api.v1.TimeMark;
 import io.ridgeline.api.v1.TimeMarkPage;
 import io.ridgeline.api.v1.TransactionPage;
 import io.ridgeline.cli.backup.BackupException.Code;
-import java.io.BufferedOutputStream;
+import io.ridgeline.cli.backup.FileCodec.Format;
+import io.ridgeline.cli.backup.store.BackupStore;
+import io.ridgeline.cli.backup.store.LocalStore;
 import java.io.Closeable;
-import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The files of the backups of one cluster. Each backup has a subfolder, and is complete once that
 /// has a manifest. Files appear atomically, have a checksum, and never change. An empty file beside
@@ -44,75 +33,64 @@ import java.util.stream.Stream;
 ///
 /// Methods throw [BackupException] for damage, and [UncheckedIOException] for other failures.
 public final class BackupFolder {
-    private static final int HEADER_BYTES = Format.FIRST.header().length;
-    private static final int CHECKSUM_BYTES = 32;
     private static final Pattern SUBFOLDER = Pattern.compile("backup-([0-9]{6,9})(?:\\.complete)?");
 
-    private final Path root;
-
-    /// The format of a file. A release refuses those that it does not know.
-    enum Format {
-        FIRST(1),
-        WITH_COMMIT_TIMES(2);
-
-        private final int number;
-
-        Format(int number) {
-            this.number = number;
-        }
-
-        private byte[] header() {
-            return ("ridgeline backup " + number + "\n").getBytes(StandardCharsets.US_ASCII);
-        }
-    }
+    private final BackupStore store;
+    private final FileCodec codec;
 
     /// A file with an intact checksum.
     record Content<M>(BackupFile file, M message) {}
 
-    /// @param root the folder, which need not exist yet
+    /// @param root a folder without encryption, which need not exist yet
     public BackupFolder(Path root) {
-        this.root = root.toAbsolutePath();
+        this(new LocalStore(root), null);
+    }
+
+    /// @param key the key of all files; null if none is encrypted
+    BackupFolder(BackupStore store, @Nullable BackupKey key) {
+        this.store = store;
+        this.codec = new FileCodec(key);
+    }
+
+    boolean isEncrypted() {
+        return codec.encrypts();
+    }
+
+    private static String subfolder(int backup) {
+        return String.format(Locale.ROOT, "backup-%06d", backup);
     }
 
     static String path(int backup, String name) {
-        return String.format(Locale.ROOT, "backup-%06d/%s", backup, name);
+        return subfolder(backup) + "/" + name;
     }
 
     static String manifestPath(int backup) {
         return path(backup, "manifest");
     }
 
-    /// Creates the folder for its owner alone, and excludes other writers until the result is
-    /// closed or the process ends.
+    /// Creates the folder, and excludes other writers until the result is closed or the process
+    /// ends.
     Closeable lock() throws IOException {
-        if (!Files.isDirectory(root)) {
-            // Fails with the reason if something else is in its place.
-            int _ = lastNumber();
-            Files.createDirectories(root);
-            Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
-            sync(root.resolve(".."));
-        }
-        FileChannel file =
-                FileChannel.open(
-                        root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        if (file.tryLock() == null) {
-            file.close();
-            throw new BackupException(
-                    Code.BACKUP_LOCKED, "another backup is writing to " + root + "; wait for it");
-        }
-        return file;
+        return store.lock()
+                .orElseThrow(() ->
+                        new BackupException(
+                                Code.BACKUP_LOCKED,
+                                "another backup is writing to " + store + "; wait for it"));
     }
 
     /// {@return the highest number of a backup, complete or not; 0 if there is none}
     int lastNumber() {
-        try (Stream<Path> children = Files.list(root)) {
-            return children.map(child -> SUBFOLDER.matcher(child.getFileName().toString()))
-                    .filter(Matcher::matches)
-                    .mapToInt(name -> Integer.parseInt(name.group(1)))
-                    .max()
-                    .orElse(0);
-        } catch (NoSuchFileException e) {
-            return 0;
+        return list("").stream()
+                .map(SUBFOLDER::matcher)
+                .filter(Matcher::matches)
+                .mapToInt(name -> Integer.parseInt(name.group(1)))
+                .max()
+                .orElse(0);
+    }
+
+    private List<String> list(String folder) {
+        try {
+            return store.list(folder);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -120,102 +98,96 @@ public final class BackupFolder {
 
     /// {@return whether a file is certainly missing, rather than out of reach}
     boolean lacks(String path) {
-        return Files.notExists(root.resolve(path));
+        return store.lacks(path);
     }
 
     /// Checks a file without reading it.
     void requirePresent(BackupFile file) {
-        if (root.resolve(file.getPath()).toFile().length() != file.getBytes()) {
+        if (store.size(file.getPath()) != file.getBytes()) {
             throw BackupException.damaged(file.getPath(), "is missing or has the wrong size");
         }
     }
 
-    BackupFile write(String path, MessageLite message, Format format) {
-        Path temporary = root.resolve(path + ".tmp");
-        MessageDigest digest = sha256();
-        try {
-            Files.createDirectories(temporary.getParent());
-            byte[] checksum;
-            try (FileOutputStream file = new FileOutputStream(temporary.toFile())) {
-                OutputStream out =
-                        new DigestOutputStream(new BufferedOutputStream(file, 1 << 16), digest);
-                out.write(format.header());
-                message.writeTo(out);
-                out.flush();
-                checksum = digest.digest();
-                file.write(checksum);
-                file.getFD().sync();
+    /// Checks that an interrupted attempt has used the same key, or none as well.
+    void requireSameKey(int backup) {
+        for (String name : list(subfolder(backup))) {
+            try {
+                String path = path(backup, name);
+                var _ = codec.decode(path, intactBytes(path));
+                return;
+            } catch (BackupException e) {
+                if (e.concernsKey()) {
+                    throw e;
+                }
             }
-            Path target = Files.move(temporary, root.resolve(path), StandardCopyOption.ATOMIC_MOVE);
-            return describe(path, Files.size(target), checksum);
+        }
+    }
+
+    BackupFile write(String path, MessageLite message, Format format) {
+        byte[] bytes = codec.encode(path, message.toByteArray(), format);
+        try {
+            store.write(path, bytes);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        return describe(path, bytes);
     }
 
     /// Completes a backup durably, and deletes the files of interrupted attempts that it does not
     /// use.
     Backup commit(int number, BackupManifest manifest, Format format) throws IOException {
-        Path subfolder = Files.createDirectories(root.resolve(path(number, "")));
-        Set<Path> used =
-                Backup.files(manifest)
-                        .map(file -> root.resolve(file.getPath()))
-                        .collect(Collectors.toSet());
-        try (Stream<Path> files = Files.list(subfolder)) {
-            for (Path unused : files.filter(file -> !used.contains(file)).toList()) {
-                Files.delete(unused);
+        String subfolder = subfolder(number);
+        Set<String> used =
+                Backup.files(manifest).map(BackupFile::getPath).collect(Collectors.toSet());
+        for (String name : store.list(subfolder)) {
+            if (!used.contains(path(number, name))) {
+                store.delete(path(number, name));
             }
         }
-        sync(subfolder);
+        store.sync(subfolder);
         BackupFile file = write(manifestPath(number), manifest, format);
-        sync(subfolder);
-        sync(root);
-        Files.write(Path.of(subfolder + ".complete"), new byte[0]);
+        store.sync(subfolder);
+        store.sync("");
+        store.write(subfolder + ".complete", new byte[0]);
         return new Backup(number, manifest, file.getChecksum());
     }
 
-    private static void sync(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder)) {
-            channel.force(true);
-        }
-    }
-
     <M> Content<M> read(String path, Parser<M> parser) {
-        try {
-            byte[] bytes = Files.readAllBytes(root.resolve(path));
-            int end = bytes.length - CHECKSUM_BYTES;
-            if (end < HEADER_BYTES) {
-                throw BackupException.damaged(path, "is truncated");
-            }
-            MessageDigest digest = sha256();
-            digest.update(bytes, 0, end);
-            byte[] checksum = digest.digest();
-            if (!Arrays.equals(checksum, 0, CHECKSUM_BYTES, bytes, end, bytes.length)) {
-                throw BackupException.damaged(path, "has a wrong checksum");
-            } else if (Stream.of(Format.values())
-                    .noneMatch(format ->
-                            Arrays.equals(
-                                    format.header(), 0, HEADER_BYTES, bytes, 0, HEADER_BYTES))) {
-                throw new BackupException(
-                        Code.BACKUP_MISMATCH,
-                        path + " has an unknown format; use the release that wrote it");
-            }
-            return new Content<>(
-                    describe(path, bytes.length, checksum),
-                    parser.parseFrom(bytes, HEADER_BYTES, end - HEADER_BYTES));
-        } catch (NoSuchFileException e) {
-            throw BackupException.damaged(path, "is missing");
-        } catch (IOException e) {
-            throw BackupException.damaged(path, "cannot be read (" + SystemErrors.explain(e) + ")");
-        }
+        byte[] bytes = intactBytes(path);
+        return new Content<>(describe(path, bytes), parse(path, bytes, parser));
     }
 
     private <M> M read(BackupFile file, Parser<M> parser) {
-        Content<M> content = read(file.getPath(), parser);
-        if (!content.file().equals(file)) {
+        byte[] bytes = intactBytes(file.getPath());
+        if (!describe(file.getPath(), bytes).equals(file)) {
             throw BackupException.damaged(file.getPath(), "belongs to another backup");
         }
-        return content.message();
+        return parse(file.getPath(), bytes, parser);
+    }
+
+    private byte[] intactBytes(String path) {
+        try {
+            byte[] bytes = store.read(path);
+            FileCodec.requireIntact(path, bytes);
+            return bytes;
+        } catch (NoSuchFileException e) {
+            throw BackupException.damaged(path, "is missing");
+        } catch (IOException e) {
+            throw unreadable(path, e);
+        }
+    }
+
+    private <M> M parse(String path, byte[] bytes, Parser<M> parser) {
+        try {
+            return parser.parseFrom(codec.decode(path, bytes));
+        } catch (IOException e) {
+            throw unreadable(path, e);
+        }
+    }
+
+    private static BackupException unreadable(String path, IOException cause) {
+        return BackupException.damaged(
+                path, "cannot be read (" + SystemErrors.explain(cause) + ")");
     }
 
     List<TimeMark> marks(BackupFile file) {
@@ -243,24 +215,16 @@ public final class BackupFolder {
         return all;
     }
 
-    private static BackupFile describe(String path, long bytes, byte[] checksum) {
+    private static BackupFile describe(String path, byte[] bytes) {
         return BackupFile.newBuilder()
                 .setPath(path)
-                .setBytes(bytes)
-                .setChecksum(ByteString.copyFrom(checksum))
+                .setBytes(bytes.length)
+                .setChecksum(FileCodec.checksum(bytes))
                 .build();
-    }
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     @Override
     public String toString() {
-        return root.toString();
+        return store.toString();
     }
 }

@@ -1,5 +1,7 @@
 package io.ridgeline.cli.backup;
 
+import io.ridgeline.cli.backup.store.BackupStore;
+import io.ridgeline.cli.backup.store.LocalStore;
 import io.ridgeline.cli.command.Subcommand;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.cli.output.UserError;
@@ -8,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// A command that works with a backup folder.
@@ -18,6 +21,8 @@ abstract class BackupSubcommand extends Subcommand {
             description = "The folder with the backups of one cluster, on this machine.")
     Path path = Path.of("");
 
+    @Mixin KeyOption encryption = new KeyOption();
+
     private final AtomicLong events = new AtomicLong();
 
     /// @param progress must be closed before anything is printed
@@ -25,8 +30,10 @@ abstract class BackupSubcommand extends Subcommand {
 
     @Override
     public final Integer call() throws IOException {
-        try (Progress progress = Progress.start(terminal(), !common.json, "events")) {
-            run(new BackupFolder(path), progress);
+        BackupKey key = encryption.read(terminal());
+        try (BackupStore store = new LocalStore(path);
+                Progress progress = Progress.start(terminal(), !common.json, "events")) {
+            run(new BackupFolder(store, key), progress);
             return 0;
         } catch (BackupException e) {
             throw new UserError(e.code().name(), String.valueOf(e.getMessage()), Map.of());

@@ -36,7 +36,7 @@ public final class BackupWriter {
     private final @Nullable Backup previous;
     private final int number;
     private final SortedMap<Integer, BackupPoint> points;
-    private final BackupFolder.Format format;
+    private final FileCodec.Format format;
 
     /// The sequence in each partition up to which the parts of transactions can follow the cut.
     private final SortedMap<Integer, Long> lateEnds;
@@ -56,12 +56,14 @@ public final class BackupWriter {
         chain.requireIntactManifests();
         number = chain.backups().size() + 1;
         previous = number == 1 ? null : chain.newest();
+        folder.requireSameKey(number);
         // Fixed first, however long the copy takes.
         points = BackupCut.of(client);
+        // Until the upgrade is finished, the previous release must be able to restore the backup.
         format =
                 points.values().stream().anyMatch(point -> point.getClock() != 0)
-                        ? BackupFolder.Format.WITH_COMMIT_TIMES
-                        : BackupFolder.Format.FIRST;
+                        ? FileCodec.Format.COMPRESSED
+                        : FileCodec.Format.FIRST;
         lateEnds =
                 PartitionTasks.map(
                         points.keySet(), each -> lateEnd(requireNonNull(points.get(each))));
@@ -256,7 +258,7 @@ public final class BackupWriter {
     }
 
     private static ByteString hash(StoredTransaction transaction) {
-        return ByteString.copyFrom(
-                BackupFolder.sha256().digest(transaction.getPayload().toByteArray()));
+        byte[] payload = transaction.getPayload().toByteArray();
+        return ByteString.copyFrom(FileCodec.hash(payload, payload.length));
     }
 }

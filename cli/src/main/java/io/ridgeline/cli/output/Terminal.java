@@ -201,4 +201,9 @@ public final class Terminal {
     private boolean allowsColour() {
         return environment("NO_COLOR", "").isEmpty() && !environment("TERM", "").equals("dumb");
     }
+
+    /// {@return whether a variable of the environment is set, even to an empty value}
+    public boolean hasVariable(String name) {
+        return environment.containsKey(name);
+    }
 }

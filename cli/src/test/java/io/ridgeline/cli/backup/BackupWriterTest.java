@@ -29,7 +29,7 @@ class BackupWriterTest {
                         folder.write(
                                 BackupFolder.path(1, "p0-h0-0.events"),
                                 page,
-                                BackupFolder.Format.FIRST),
+                                FileCodec.Format.FIRST),
                         page);
 
         assertThat(BackupWriter.endsWith(folder, file, stored(100, false))).isTrue();

@@ -58,10 +58,10 @@ class RestoreGapsTest {
                                                         folder.write(
                                                                 BackupFolder.path(1, "0.events"),
                                                                 page.build(),
-                                                                BackupFolder.Format.FIRST),
+                                                                FileCodec.Format.FIRST),
                                                         page.build())))
                         .build(),
-                BackupFolder.Format.FIRST);
+                FileCodec.Format.FIRST);
     }
 
     private static List<Tag> part(String transaction) {

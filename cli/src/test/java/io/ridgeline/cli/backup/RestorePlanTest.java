@@ -65,7 +65,7 @@ class RestorePlanTest {
                                         folder.write(
                                                 BackupFolder.path(1, "0.marks"),
                                                 marks,
-                                                BackupFolder.Format.FIRST))
+                                                FileCodec.Format.FIRST))
                                 .addPartitions(
                                         PartitionIncrement.newBuilder()
                                                 .setPoint(point)
@@ -76,7 +76,7 @@ class RestorePlanTest {
                                                                 file(1, 20),
                                                                 file(1, 30))))
                                 .build(),
-                        BackupFolder.Format.FIRST);
+                        FileCodec.Format.FIRST);
         point.setHistory(16)
                 .setLastSequence(19)
                 .setTimeMillis(900_000)
@@ -93,7 +93,7 @@ class RestorePlanTest {
                                         .setKeptFiles(1)
                                         .addFiles(file(2, 10)))
                         .build(),
-                BackupFolder.Format.FIRST);
+                FileCodec.Format.FIRST);
     }
 
     @Test
@@ -139,13 +139,13 @@ class RestorePlanTest {
                             timed.write(
                                     BackupFolder.path(1, first + ".events"),
                                     page.build(),
-                                    BackupFolder.Format.WITH_COMMIT_TIMES),
+                                    FileCodec.Format.COMPRESSED),
                             page.build()));
         }
         timed.commit(
                 1,
                 BackupManifest.newBuilder().addPartitions(increment).build(),
-                BackupFolder.Format.WITH_COMMIT_TIMES);
+                FileCodec.Format.COMPRESSED);
         BackupChain chain = new BackupChain(timed);
 
         assertThat(
@@ -270,9 +270,7 @@ class RestorePlanTest {
                         .build();
         return BackupWriter.describe(
                 folder.write(
-                        BackupFolder.path(backup, first + ".events"),
-                        page,
-                        BackupFolder.Format.FIRST),
+                        BackupFolder.path(backup, first + ".events"), page, FileCodec.Format.FIRST),
                 page);
     }
 

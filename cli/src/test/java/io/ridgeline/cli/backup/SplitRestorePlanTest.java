@@ -48,14 +48,14 @@ class SplitRestorePlanTest {
                                 folder.write(
                                         BackupFolder.path(1, "0.marks"),
                                         marks,
-                                        BackupFolder.Format.FIRST))
+                                        FileCodec.Format.FIRST))
                         .addPartitions(saved(point(0, 5).setEndSequence(4)))
                         .addPartitions(saved(point(1, 2).setEndSequence(2)))
                         .addPartitions(saved(point(4, 2).addParents(0)))
                         .addPartitions(saved(point(5, 2).addParents(0).setEndSequence(2)))
                         .addPartitions(saved(point(6, 2).addParents(5).addParents(1)))
                         .build(),
-                BackupFolder.Format.FIRST);
+                FileCodec.Format.FIRST);
         chain = new BackupChain(folder);
     }
 
@@ -120,7 +120,7 @@ class SplitRestorePlanTest {
                 .setPoint(point)
                 .addFiles(
                         BackupWriter.describe(
-                                folder.write(path, page, BackupFolder.Format.FIRST), page))
+                                folder.write(path, page, FileCodec.Format.FIRST), page))
                 .build();
     }
 

@@ -40,6 +40,7 @@ public final class NodeConfiguration {
                     "RIDGELINE_JAVA_OPTS",
                     "RIDGELINE_SERVER",
                     "RIDGELINE_TOKEN",
+                    "RIDGELINE_BACKUP_KEY",
                     "RIDGELINE_CA",
                     "RIDGELINE_BUILD",
                     "RIDGELINE_CACHES",

@@ -1,0 +1,127 @@
+package io.ridgeline.it;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.it.process.Command;
+import io.ridgeline.it.process.CommandTree;
+import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.TestEnvironment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/// The commands that keep a folder of backups, with one node. [BackupIT] covers the restores.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class BackupFolderIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final String KEY = "--encryption-key-file";
+
+    private final Path folder = TestEnvironment.folder(BackupFolderIT.class, "cluster");
+    private final LocalCluster cluster =
+            LocalCluster.of(folder, 1, node -> node.with("ridgeline.partitions", "2")).start();
+    private final RidgelineClient client =
+            RidgelineClient.builder().servers(cluster.addresses()).timeout(PATIENCE).build();
+    private final String key = folder.resolve("key").toString();
+
+    @BeforeAll
+    void start() throws IOException {
+        Files.writeString(Path.of(key), "\uFEFF" + "01".repeat(32) + "\r\n", UTF_16LE);
+        append();
+    }
+
+    @AfterAll
+    void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    private void append() {
+        for (int i = 0; i < 10; i++) {
+            client.append("patient-" + i)
+                    .event("Examined", "\"" + "diagnosis ".repeat(500) + "\"")
+                    .send();
+        }
+    }
+
+    private Outcome backup(String command, String name, String... more) {
+        List<String> line =
+                new ArrayList<>(
+                        List.of("backup", command, folder.resolve(name).toString(), "--json"));
+        if (command.equals("create")) {
+            line.addAll(List.of("--server", cluster.addresses(), "--timeout", "60s"));
+        }
+        line.addAll(List.of(more));
+        return CommandTree.start(line).await();
+    }
+
+    private static JsonNode good(Outcome outcome) {
+        assertThat(outcome.exit()).as("%s", outcome).isZero();
+        return outcome.json();
+    }
+
+    private static void assertFails(String code, Outcome outcome) {
+        assertThat(outcome.exit()).as("%s", outcome).isOne();
+        assertThat(outcome.err()).contains(code);
+    }
+
+    private List<Path> files(String name) throws IOException {
+        try (Stream<Path> tree = Files.walk(folder.resolve(name))) {
+            return tree.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+
+    @Test
+    void anEncryptedFolderRevealsNothingAndNeedsItsKey() throws IOException {
+        good(backup("create", "secret", KEY, key));
+        append();
+        JsonNode second = good(backup("create", "secret", KEY, key));
+        assertThat(second.get("encrypted").asBoolean()).isTrue();
+        assertThat(second.get("copiedEvents").asLong()).isEqualTo(10);
+        List<Path> files = files("secret");
+        for (Path file : files) {
+            assertThat(Files.readString(file, ISO_8859_1))
+                    .doesNotContain("patient", "diagnosis", second.get("cluster").asText());
+        }
+
+        String other = Files.writeString(folder.resolve("other-key"), "02".repeat(32)).toString();
+        for (String command : List.of("create", "list", "verify")) {
+            assertFails("BACKUP_KEY_MISSING", backup(command, "secret"));
+            assertFails("BACKUP_KEY_WRONG", backup(command, "secret", KEY, other));
+        }
+        assertThat(files("secret")).isEqualTo(files);
+        Command verify = Command.ridgeline(folder, List.of("backup", "verify", "secret", "--json"));
+        good(verify.with("RIDGELINE_BACKUP_KEY", "01".repeat(32)).run(PATIENCE));
+        assertFails("BACKUP_KEY_INVALID", verify.with("RIDGELINE_BACKUP_KEY", "").run(PATIENCE));
+    }
+
+    @Test
+    void anInterruptedEncryptedBackupIsNotContinuedInPlain() throws IOException {
+        good(backup("create", "interrupted", KEY, key));
+        Files.delete(folder.resolve("interrupted/backup-000001/manifest"));
+        assertFails("BACKUP_KEY_MISSING", backup("create", "interrupted"));
+        assertThat(good(backup("create", "interrupted", KEY, key)).get("copiedEvents").asLong())
+                .isZero();
+    }
+
+    @Test
+    void aPlainFolderIsCompressedAndRefusesAKey() {
+        JsonNode backup = good(backup("create", "plain"));
+        assertThat(backup.get("addedBytes").asLong())
+                .isLessThan(backup.get("events").asLong() * 1_000);
+        assertFails("BACKUP_NOT_ENCRYPTED", backup("create", "plain", KEY, key));
+        assertFails("BACKUP_NOT_ENCRYPTED", backup("verify", "plain", KEY, key));
+    }
+}
