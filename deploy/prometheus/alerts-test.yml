@@ -272,3 +272,16 @@ tests:
         exp_alerts:
           - exp_labels: {group: billing, severity: warning}
             exp_annotations: {summary: "A consumer group stays far behind", runbook: "docs/operating/runbooks.md#ridgelinegrouplagging"}
+  - interval: 5m
+    input_series:
+      # One node has missed the backup, and another cluster has never had one.
+      - {series: 'ridgeline_backup_timestamp_seconds{job="a", instance="1"}', values: 3600x340}
+      - {series: 'ridgeline_backup_timestamp_seconds{job="a", instance="2"}', values: 1x340}
+      - {series: 'ridgeline_backup_timestamp_seconds{job="b"}', values: 0x340}
+    alert_rule_test:
+      - {alertname: RidgelineBackupOld, eval_time: 27h, exp_alerts: []}
+      - alertname: RidgelineBackupOld
+        eval_time: 27h15m
+        exp_alerts:
+          - exp_labels: {job: a, severity: warning}
+            exp_annotations: {summary: "The last backup is older than 26 hours", runbook: "docs/operating/runbooks.md#ridgelinebackupold"}

@@ -206,3 +206,10 @@ groups:
         annotations:
           summary: Coordinators fail again and again
           runbook: docs/operating/runbooks.md#ridgelinefrequenttakeovers
+      - alert: RidgelineBackupOld
+        expr: time() - max by (job) (ridgeline_backup_timestamp_seconds > 0) > 26 * 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The last backup is older than 26 hours
+          runbook: docs/operating/runbooks.md#ridgelinebackupold

@@ -8,6 +8,7 @@ import io.ridgeline.api.v1.FinishRestoreRequest;
 import io.ridgeline.api.v1.GetBackupPointRequest;
 import io.ridgeline.api.v1.ListTimeMarksRequest;
 import io.ridgeline.api.v1.ReadTransactionsRequest;
+import io.ridgeline.api.v1.RecordBackupRequest;
 import io.ridgeline.api.v1.RestoreTransactionsRequest;
 import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.api.v1.TimeMarkPage;
@@ -16,10 +17,12 @@ import io.ridgeline.client.internal.NodeSelector;
 import io.ridgeline.client.internal.Nodes;
 import io.ridgeline.client.internal.UnaryCalls;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
@@ -30,7 +33,7 @@ import java.util.function.BiConsumer;
 /// [RidgelineException]. They can be repeated safely. Arguments and results are the messages of
 /// `backup.proto`, which documents their fields.
 public final class Backups {
-    private static final Duration MARKS_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(15);
 
     private final UnaryCalls calls;
     private final Nodes nodes;
@@ -120,7 +123,7 @@ public final class Backups {
                                                     address,
                                                     AdminGrpc.getListTimeMarksMethod(),
                                                     request.build(),
-                                                    MARKS_TIMEOUT));
+                                                    MEMBER_TIMEOUT));
                             if (page.getMarksCount() > 0) {
                                 pages.accept(node, page);
                             }
@@ -131,6 +134,30 @@ public final class Backups {
                     }
                 });
         return silent;
+    }
+
+    /// Tells all members that a backup is complete, for their metric of its age. Asks each once.
+    ///
+    /// @param time the earliest time of its points
+    /// @return the names of the nodes that have stored the time, sorted
+    public List<String> recordBackup(Instant time) {
+        RecordBackupRequest request =
+                RecordBackupRequest.newBuilder().setTimeMillis(time.toEpochMilli()).build();
+        MemberCalls members = new MemberCalls(calls);
+        Map<String, CompletableFuture<Boolean>> answers = new TreeMap<>();
+        RidgelineClient.await(calls.memberAddresses())
+                .forEach((node, address) ->
+                        answers.put(
+                                node,
+                                members.ask(
+                                                node,
+                                                address,
+                                                AdminGrpc.getRecordBackupMethod(),
+                                                request,
+                                                MEMBER_TIMEOUT)
+                                        .handle((response, failed) -> failed == null)));
+        answers.values().removeIf(answer -> !RidgelineClient.await(answer));
+        return List.copyOf(answers.keySet());
     }
 
     /// Begins or resumes the restore of a partition. Fails with [ErrorCode#COMMAND_REFUSED] if the

@@ -269,7 +269,7 @@ class AccessMatrixIT {
                 rows,
                 Audience.BACKUPS,
                 "Admin",
-                "ExportReplica GetBackupPoint ReadTransactions ListTimeMarks");
+                "ExportReplica GetBackupPoint ReadTransactions ListTimeMarks RecordBackup");
         put(rows, Audience.RESTORES, "Admin", "BeginRestore RestoreTransactions FinishRestore");
         put(rows, Audience.ANY_ROLE, "SchemaRegistry", "ListSchemas");
         put(

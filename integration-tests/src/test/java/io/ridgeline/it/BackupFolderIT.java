@@ -15,13 +15,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The commands that keep a folder of backups, with one node. [BackupIT] covers the restores.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -123,5 +127,74 @@ class BackupFolderIT {
                 .isLessThan(backup.get("events").asLong() * 1_000);
         assertFails("BACKUP_NOT_ENCRYPTED", backup("create", "plain", KEY, key));
         assertFails("BACKUP_NOT_ENCRYPTED", backup("verify", "plain", KEY, key));
+    }
+
+    private Command trial(String name, Path temporary) {
+        return Command.ridgeline(
+                        folder, List.of("backup", "verify", name, "--restore", "--json", KEY, key))
+                .with("TMPDIR", temporary.toString());
+    }
+
+    @Test
+    void aTrialRestoreIgnoresTheSettingsOfTheUserAndLeavesNothing() throws IOException {
+        long events = good(backup("create", "proven", KEY, key)).get("events").asLong();
+        Path temporary = Files.createDirectory(folder.resolve("a temporary földer"));
+        JsonNode result =
+                good(
+                        trial("proven", temporary)
+                                .with("RIDGELINE_STORAGE_TYPE", "unknown")
+                                .with("RIDGELINE_PARTITIONS", "5")
+                                .run(PATIENCE));
+        assertThat(result.at("/restore/done").asLong()).isEqualTo(events);
+        assertThat(temporary).isEmptyDirectory();
+
+        Outcome failed = trial("proven", temporary).with("RIDGELINE_HEAP", "wrong").run(PATIENCE);
+        assertFails("TRIAL_RESTORE_FAILED", failed);
+        assertThat(failed.err()).contains("has not started", "wrong");
+        assertThat(temporary).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTrialRestoreThatIsEndedLeavesNothing(boolean isKilled) throws IOException {
+        good(backup("create", "ended", KEY, key));
+        Path temporary = Files.createDirectory(folder.resolve("temporary-" + isKilled));
+        try (Command.Running running = trial("ended", temporary).start()) {
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() ->
+                            files(temporary.toString()).stream()
+                                    .anyMatch(file -> file.toString().contains("/data/")));
+            List<ProcessHandle> children = running.process().descendants().toList();
+            ProcessHandle command = running.process().toHandle();
+            assertThat(isKilled ? command.destroyForcibly() : command.destroy()).isTrue();
+            running.process().onExit().join();
+            // After SIGTERM, the command waits for the removal.
+            if (isKilled) {
+                Awaitility.await()
+                        .atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(temporary).isEmptyDirectory());
+            }
+            assertThat(temporary).isEmptyDirectory();
+            assertThat(children)
+                    .hasSizeGreaterThan(1)
+                    .noneMatch(child ->
+                            child.isAlive()
+                                    && child.info()
+                                            .commandLine()
+                                            .orElse("")
+                                            .matches(".* start --json --config /.*"));
+        }
+    }
+
+    @Test
+    void aNodeRemembersTheLastBackupAfterAKill() {
+        JsonNode backup = good(backup("create", "noted"));
+        assertThat(backup.get("notifiedNodes").toString()).isEqualTo("[\"n1\"]");
+        cluster.kill(1);
+        cluster.restart(1);
+        assertThat(Math.round(1_000 * cluster.node(1).metric("ridgeline_backup_timestamp_seconds")))
+                .isEqualTo(Instant.parse(backup.get("time").asText()).toEpochMilli());
     }
 }

@@ -9,11 +9,13 @@ import io.ridgeline.cli.output.Progress;
 import io.ridgeline.cli.output.Table;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "backup",
@@ -64,6 +66,7 @@ public final class BackupCommand {
                 JsonFields fields = fields(folder, backup);
                 fields.put("copiedEvents", counted());
                 fields.put("silentNodes", result.silentNodes());
+                fields.put("notifiedNodes", result.notifiedNodes());
                 fields.putAll(
                         CommandTally.of("events are saved", backup.events(), List.of()).fields());
                 printJson(fields);
@@ -78,6 +81,9 @@ public final class BackupCommand {
                                     backup.addedEvents(),
                                     backup.addedBytes(),
                                     folder.isEncrypted() ? ", encrypted" : ""));
+            if (result.notifiedNodes().isEmpty()) {
+                printLine("No node has noted its time, so their metrics do not show it.");
+            }
             if (!result.silentNodes().isEmpty()) {
                 printLine(
                         "It has all events, but no time marks from %s; see 'ridgeline status'."
@@ -125,12 +131,17 @@ public final class BackupCommand {
     static final class Verify extends BackupSubcommand {
         @Mixin ConsentOption consent = new ConsentOption();
 
+        @Option(
+                names = "--restore",
+                description =
+                        "Also restore the newest backup into a temporary node, and compare. It needs room for all events in TMPDIR, or in /tmp.")
+        boolean restores;
+
         @Override
-        void run(BackupFolder folder, Progress progress) {
+        void run(BackupFolder folder, Progress progress) throws IOException {
             BackupChain chain = new BackupChain(folder);
             progress.next("events verified");
             List<String> problems = chain.verify(progress::add);
-            progress.close();
             CommandTally tally =
                     CommandTally.of(
                             "files are intact",
@@ -144,11 +155,16 @@ public final class BackupCommand {
                         tally.describe(),
                         Map.of("files", problems.size()));
             }
-            consent.require(tally, terminal());
+            progress.printing(() -> consent.require(tally, terminal()));
             Backup newest = chain.newest();
+            CommandTally restored = restores ? restore(chain, progress) : null;
+            progress.close();
             if (common.json) {
                 JsonFields fields = fields(folder, newest);
                 fields.put("intact", true);
+                if (restored != null) {
+                    fields.put("restore", restored.fields());
+                }
                 fields.putAll(tally.fields());
                 printJson(fields);
             } else {
@@ -159,7 +175,30 @@ public final class BackupCommand {
                                         newest.number(),
                                         newest.time(),
                                         newest.events()));
+                if (restored != null) {
+                    printLine(
+                            "a temporary node has restored %,d events, which equal the backup"
+                                    .formatted(restored.done()));
+                }
             }
+        }
+
+        private CommandTally restore(BackupChain chain, Progress progress) throws IOException {
+            progress.next("events checked");
+            CheckedPlan checked =
+                    CheckedPlan.of(
+                            chain.folder(),
+                            RestorePlan.of(chain, chain.newest()),
+                            true,
+                            progress::add);
+            CommandTally tally = checked.tally(List.of());
+            progress.printing(() -> consent.require(tally, terminal()));
+            TrialRestore.run(
+                    chain.folder(),
+                    checked.plan(),
+                    Path.of(terminal().environment("TMPDIR", "/tmp")),
+                    progress);
+            return tally;
         }
     }
 }

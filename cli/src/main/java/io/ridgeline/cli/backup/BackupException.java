@@ -14,6 +14,8 @@ public final class BackupException extends RuntimeException {
         BACKUP_MISMATCH,
         /// The position at the requested time is not known exactly.
         TIME_MARKS_MISSING,
+        /// The restore into a temporary node has failed, or its result differs from the backup.
+        TRIAL_RESTORE_FAILED,
         /// The folder is encrypted, and no key is given.
         BACKUP_KEY_MISSING,
         /// The folder is encrypted with another key.

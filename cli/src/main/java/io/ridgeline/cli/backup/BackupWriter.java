@@ -13,6 +13,7 @@ import io.ridgeline.api.v1.TransactionPage;
 import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.client.Backups;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
 import io.ridgeline.spi.event.Transaction;
 import java.io.Closeable;
 import java.io.IOException;
@@ -46,7 +47,8 @@ public final class BackupWriter {
     /// A new backup.
     ///
     /// @param silentNodes the nodes whose time marks it lacks
-    public record Result(Backup backup, List<String> silentNodes) {}
+    /// @param notifiedNodes the nodes that know of it
+    public record Result(Backup backup, List<String> silentNodes, List<String> notifiedNodes) {}
 
     private BackupWriter(RidgelineClient client, BackupFolder folder, LongConsumer progress) {
         this.cluster = client.backups();
@@ -119,7 +121,17 @@ public final class BackupWriter {
                             manifest.putLastMarkMillis(
                                     node, Math.min(lastMillis, first.getTimeMillis()));
                         });
-        return new Result(folder.commit(number, manifest.build(), format), silent);
+        Backup backup = folder.commit(number, manifest.build(), format);
+        return new Result(backup, silent, notifyNodes(backup));
+    }
+
+    private List<String> notifyNodes(Backup backup) {
+        try {
+            return cluster.recordBackup(backup.time());
+        } catch (RidgelineException _) {
+            // The backup is complete all the same.
+            return List.of();
+        }
     }
 
     private PartitionIncrement copy(BackupPoint point) {

@@ -10,9 +10,8 @@ import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.TransactionTag;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,14 +76,11 @@ public final class RestoreCommand extends BackupSubcommand {
             // An unfit cluster is refused before all files are read.
             new Restorer(client, folder, plan).check();
             progress.next("events checked");
-            RestoreGaps gaps = RestoreGaps.find(folder, plan, progress::add);
-            Map<TransactionTag, List<String>> open = gaps.cutTransactions();
             // A position asks for exactly its events.
-            plan = position == null ? plan.completing(open) : plan;
-            open.keySet().removeAll(plan.completions().completed());
-            cut = new IncompleteTransactions(open);
-
-            tally = tally(chain, plan, gaps, cut);
+            CheckedPlan checked = CheckedPlan.of(folder, plan, position == null, progress::add);
+            plan = checked.plan();
+            cut = checked.cut();
+            tally = checked.tally(unusableBackups(chain, plan));
             if (!dryRun) {
                 progress.printing(() -> consent.require(tally, terminal()));
                 new Restorer(client, folder, plan).restore(counter(progress));
@@ -98,18 +94,8 @@ public final class RestoreCommand extends BackupSubcommand {
         }
     }
 
-    private CommandTally tally(
-            BackupChain chain, RestorePlan plan, RestoreGaps gaps, IncompleteTransactions cut) {
-        List<CommandTally.Shortfall> missing = cut.missingEvents();
-        long expected =
-                plan.events() + missing.stream().mapToLong(CommandTally.Shortfall::count).sum();
-        if (gaps.purgedEvents() > 0) {
-            missing.addFirst(
-                    new CommandTally.Shortfall(
-                            gaps.purgedEvents(),
-                            "%,d events, such as %s, were purged after a later trim, before they were saved; a backup from before that trim may have them"
-                                    .formatted(gaps.purgedEvents(), gaps.examplePurged())));
-        }
+    private List<CommandTally.Shortfall> unusableBackups(BackupChain chain, RestorePlan plan) {
+        List<CommandTally.Shortfall> missing = new ArrayList<>();
         chain.unusable()
                 .ifPresent(problem -> {
                     if (number == null && time == null && position == null) {
@@ -126,7 +112,7 @@ public final class RestoreCommand extends BackupSubcommand {
                                         "events that were skipped later may reappear: " + problem);
                     }
                 });
-        return CommandTally.of("events can be restored", expected, missing);
+        return missing;
     }
 
     private void print(RestorePlan plan, CommandTally tally, IncompleteTransactions cut) {

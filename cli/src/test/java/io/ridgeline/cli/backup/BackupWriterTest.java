@@ -37,7 +37,7 @@ class BackupWriterTest {
         assertThat(BackupWriter.endsWith(folder, file, stored(101, true))).isFalse();
     }
 
-    private static StoredTransaction stored(int dataBytes, boolean isPurged) {
+    static StoredTransaction stored(int dataBytes, boolean isPurged) {
         NewEvent event =
                 new NewEvent(
                         new UUID(1, 1),

@@ -3,12 +3,15 @@ package io.ridgeline.runtime.backup;
 import io.ridgeline.api.v1.BackupPoint;
 import io.ridgeline.api.v1.BeginRestoreRequest;
 import io.ridgeline.api.v1.BeginRestoreResponse;
+import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.FinishRestoreRequest;
 import io.ridgeline.api.v1.FinishRestoreResponse;
 import io.ridgeline.api.v1.GetBackupPointRequest;
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.ListTimeMarksRequest;
 import io.ridgeline.api.v1.ReadTransactionsRequest;
+import io.ridgeline.api.v1.RecordBackupRequest;
+import io.ridgeline.api.v1.RecordBackupResponse;
 import io.ridgeline.api.v1.RestoreTransactionsRequest;
 import io.ridgeline.api.v1.RestoreTransactionsResponse;
 import io.ridgeline.api.v1.TimeMarkPage;
@@ -40,6 +43,7 @@ public final class BackupCalls {
     private final BackupReads reads;
     private final ShardCommands commands;
     private volatile @Nullable TimeMarks timeMarks;
+    private volatile @Nullable LastBackup lastBackup;
 
     /// Refuses all calls until the node has opened its partitions.
     public BackupCalls(NodeContext context, ReadService reads, ShardCommands commands) {
@@ -50,6 +54,7 @@ public final class BackupCalls {
 
     /// Begins to record time marks in a data folder.
     public void start(Path dataFolder, PartitionTable partitions) {
+        lastBackup = new LastBackup(dataFolder, partitions.clusterId());
         timeMarks = new TimeMarks(dataFolder, partitions, context.threads());
     }
 
@@ -97,6 +102,34 @@ public final class BackupCalls {
             throw new RefusedException(Refusal.starting());
         }
         return started.list(request);
+    }
+
+    /// Stores the time of a complete backup.
+    public CompletableFuture<RecordBackupResponse> record(
+            RecordBackupRequest request, CallAccess caller) {
+        caller.requireAllEvents("RecordBackup");
+        TimeMarks marks = timeMarks;
+        LastBackup last = lastBackup;
+        if (request.getTimeMillis() <= 0) {
+            throw RefusedException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "time_millis is %d, expected a time above 0"
+                            .formatted(request.getTimeMillis()));
+        } else if (marks == null || last == null) {
+            throw new RefusedException(Refusal.starting());
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    last.record(request.getTimeMillis(), System.currentTimeMillis());
+                    return RecordBackupResponse.getDefaultInstance();
+                },
+                marks.thread());
+    }
+
+    /// {@return the time of the last backup in milliseconds since 1970; 0 if none is known}
+    public long lastBackupMillis() {
+        LastBackup last = lastBackup;
+        return last == null ? 0 : last.timeMillis();
     }
 
     /// Reserves a partition for a restore.

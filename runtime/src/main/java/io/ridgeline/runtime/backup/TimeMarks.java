@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jboss.logging.Logger;
 
 /// Records the end of each replica on this node every few seconds, with the time, for restores to a
@@ -57,6 +58,11 @@ final class TimeMarks {
         this.partitions = partitions;
         timer = threads.timer("time-marks");
         timer.repeat(Duration.ZERO, INTERVAL, this::sample);
+    }
+
+    /// {@return the thread that writes to the data folder}
+    Executor thread() {
+        return timer;
     }
 
     /// Takes a sample, without waiting for it.

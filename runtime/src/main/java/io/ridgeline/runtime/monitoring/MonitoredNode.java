@@ -10,6 +10,7 @@ import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.schema.SchemaValidator;
 import io.ridgeline.runtime.subscribe.Subscriptions;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param runningNode returns null until the node has opened its partitions
 /// @param ready tells whether load balancers should send clients here
+/// @param lastBackupMillis the time of the last backup; 0 if none is known
 public record MonitoredNode(
         NodeContext context,
         NodeConfiguration configuration,
@@ -27,7 +29,8 @@ public record MonitoredNode(
         AppendService appends,
         Subscriptions subscriptions,
         SchemaValidator validator,
-        GroupService groups) {
+        GroupService groups,
+        LongSupplier lastBackupMillis) {
 
     @Nullable RunningNode running() {
         return runningNode.get();

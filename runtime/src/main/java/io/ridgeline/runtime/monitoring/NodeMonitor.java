@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.monitoring;
 
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ridgeline.api.v1.BufferUsage;
 import io.ridgeline.api.v1.DiskDetails;
@@ -89,6 +90,11 @@ public final class NodeMonitor {
         groupMeters = new GroupMeters(registry, groupChecks);
         retentionChecks = new RetentionChecks(retention, config.stalledAfter());
         retentionChecks.register(registry);
+        Gauge.builder("ridgeline.backup.timestamp", () -> node.lastBackupMillis().getAsLong() / 1e3)
+                .baseUnit("seconds")
+                .description(
+                        "The time up to which the last backup has all events; 0 if this node knows of none")
+                .register(registry);
         PeerMessages messages = node.context().peerMessages();
         clocks = new ClockOffsets(messages::send, System::currentTimeMillis);
         messages.register(PeerMessageType.CLOCK, clocks::onMessage);

@@ -127,7 +127,8 @@ public final class Node {
                 features.appends(),
                 features.subscriptions().open(),
                 features.schemas().validator(),
-                features.groups());
+                features.groups(),
+                features.backups()::lastBackupMillis);
     }
 
     /// {@return the tokens with which members vouch for client certificates; empty during the

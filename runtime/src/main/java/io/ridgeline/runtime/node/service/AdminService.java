@@ -39,6 +39,8 @@ import io.ridgeline.api.v1.ListSubscribersResponse;
 import io.ridgeline.api.v1.ListTimeMarksRequest;
 import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.api.v1.ReadTransactionsRequest;
+import io.ridgeline.api.v1.RecordBackupRequest;
+import io.ridgeline.api.v1.RecordBackupResponse;
 import io.ridgeline.api.v1.RecoverPartitionRequest;
 import io.ridgeline.api.v1.RecoverPartitionResponse;
 import io.ridgeline.api.v1.RejoinPartitionRequest;
@@ -213,6 +215,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void listTimeMarks(ListTimeMarksRequest request, StreamObserver<TimeMarkPage> observer) {
         answer(observer, () -> backups.timeMarks(request, CallAccess.current()));
+    }
+
+    @Override
+    public void recordBackup(
+            RecordBackupRequest request, StreamObserver<RecordBackupResponse> observer) {
+        answer(observer, () -> backups.record(request, CallAccess.current()));
     }
 
     @Override

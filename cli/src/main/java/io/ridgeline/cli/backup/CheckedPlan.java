@@ -1,0 +1,40 @@
+package io.ridgeline.cli.backup;
+
+import io.ridgeline.cli.events.IncompleteTransactions;
+import io.ridgeline.cli.output.CommandTally;
+import io.ridgeline.client.TransactionTag;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+
+/// A plan whose files were read, with the events that it cannot bring back.
+///
+/// @param cut the transactions over several keys that stay incomplete
+record CheckedPlan(RestorePlan plan, RestoreGaps gaps, IncompleteTransactions cut) {
+    /// @param addsLateParts whether to complete the transactions that the plan cuts
+    /// @param progress receives numbers of checked events
+    static CheckedPlan of(
+            BackupFolder folder, RestorePlan plan, boolean addsLateParts, LongConsumer progress) {
+        RestoreGaps gaps = RestoreGaps.find(folder, plan, progress);
+        Map<TransactionTag, List<String>> open = gaps.cutTransactions();
+        RestorePlan completed = addsLateParts ? plan.completing(open) : plan;
+        open.keySet().removeAll(completed.completions().completed());
+        return new CheckedPlan(completed, gaps, new IncompleteTransactions(open));
+    }
+
+    /// @param others further shortfalls, of unknown size
+    CommandTally tally(List<CommandTally.Shortfall> others) {
+        List<CommandTally.Shortfall> missing = cut.missingEvents();
+        long expected =
+                plan.events() + missing.stream().mapToLong(CommandTally.Shortfall::count).sum();
+        if (gaps.purgedEvents() > 0) {
+            missing.addFirst(
+                    new CommandTally.Shortfall(
+                            gaps.purgedEvents(),
+                            "%,d events, such as %s, were purged after a later trim, before they were saved; a backup from before that trim may have them"
+                                    .formatted(gaps.purgedEvents(), gaps.examplePurged())));
+        }
+        missing.addAll(0, others);
+        return CommandTally.of("events can be restored", expected, missing);
+    }
+}
