@@ -47,6 +47,20 @@
       <artifactId>aircompressor</artifactId>
       <version>${aircompressor.version}</version>
     </dependency>
+    <!-- Backups in S3. STS provides the credentials of roles, as on Kubernetes. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+    </dependency>
     <!-- The sources of imports. -->
     <dependency>
       <groupId>org.postgresql</groupId>
@@ -227,6 +241,7 @@
                 <buildArg>-H:IncludeResources=io/ridgeline/cli/version.txt</buildArg>
                 <buildArg>-H:IncludeResources=io/ridgeline/cli/bench/.*[.](html|txt)</buildArg>
                 <buildArg>-H:IncludeResources=META-INF/resources/webjars/uplot/.*(LICENSE|min[.]js|min[.]css)</buildArg>
+                <buildArg>--enable-url-protocols=http,https</buildArg>
                 <!-- Both copies of Netty find the Bouncy Castle that the client of KurrentDB brings. -->
                 <buildArg>--initialize-at-run-time=io.netty.handler.ssl,io.grpc.netty.shaded.io.netty.handler.ssl</buildArg>
                 <buildArg>--initialize-at-run-time=io.grpc.netty.shaded.io.netty.internal.tcnative,io.grpc.netty.shaded.io.grpc</buildArg>

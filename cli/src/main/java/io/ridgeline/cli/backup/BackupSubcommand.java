@@ -2,6 +2,7 @@ package io.ridgeline.cli.backup;
 
 import io.ridgeline.cli.backup.store.BackupStore;
 import io.ridgeline.cli.backup.store.LocalStore;
+import io.ridgeline.cli.backup.store.S3Store;
 import io.ridgeline.cli.command.Subcommand;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.cli.output.UserError;
@@ -18,8 +19,9 @@ abstract class BackupSubcommand extends Subcommand {
 
     @Parameters(
             paramLabel = "FOLDER",
-            description = "The folder with the backups of one cluster, on this machine.")
-    Path path = Path.of("");
+            description =
+                    "The folder with the backups of one cluster: a path on this machine, or s3://BUCKET/PREFIX.")
+    String location = "";
 
     @Mixin KeyOption encryption = new KeyOption();
 
@@ -31,13 +33,26 @@ abstract class BackupSubcommand extends Subcommand {
     @Override
     public final Integer call() throws IOException {
         BackupKey key = encryption.read(terminal());
-        try (BackupStore store = new LocalStore(path);
+        try (BackupStore store = openStore();
                 Progress progress = Progress.start(terminal(), !common.json, "events")) {
             run(new BackupFolder(store, key), progress);
             return 0;
         } catch (BackupException e) {
             throw new UserError(e.code().name(), String.valueOf(e.getMessage()), Map.of());
         }
+    }
+
+    private BackupStore openStore() throws IOException {
+        // A mistyped address must not become a local folder.
+        if (!location.matches("(?is)s3:/.*|[a-z][a-z0-9+]+://.*")) {
+            return new LocalStore(Path.of(location));
+        }
+        return S3Store.open(location)
+                .orElseThrow(() ->
+                        usage(
+                                "'"
+                                        + location
+                                        + "' is neither a path nor an address of the form s3://BUCKET/PREFIX"));
     }
 
     /// {@return a counter of copied events, which shows the progress}
