@@ -122,6 +122,7 @@ final class Scenario {
         step("backup create {folder}/backup").awaiting().ignoring(".silentNodes[]").run();
         run("backup list {folder}/backup");
         run("backup verify {folder}/backup");
+        run("backup prune {folder}/backup --keep 30d --yes");
         run("restore {folder}/backup --dry-run");
         run("restore {folder}/backup");
         step("backup verify {folder}/missing").exitsWith(1).run();

@@ -197,4 +197,49 @@ class BackupFolderIT {
         assertThat(Math.round(1_000 * cluster.node(1).metric("ridgeline_backup_timestamp_seconds")))
                 .isEqualTo(Instant.parse(backup.get("time").asText()).toEpochMilli());
     }
+
+    @Test
+    void aPrunedFolderIsContinuedAndRestored() throws IOException {
+        good(backup("create", "pruned", KEY, key));
+        append();
+        assertThat(good(backup("create", "pruned", KEY, key)).get("full").asBoolean()).isFalse();
+        JsonNode full = good(backup("create", "pruned", KEY, key, "--full"));
+        assertThat(full.get("copiedEvents")).isEqualTo(full.get("events"));
+        List<Path> files = files("pruned");
+
+        assertThat(
+                        good(backup("prune", "pruned", KEY, key, "--keep", "30d"))
+                                .get("deletedBackups")
+                                .asInt())
+                .isZero();
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() ->
+                        good(backup("prune", "pruned", KEY, key, "--keep", "1ms", "--dry-run"))
+                                        .get("deletedBackups")
+                                        .asInt()
+                                == 2);
+        assertThat(backup("prune", "pruned", KEY, key, "--keep", "1ms").err())
+                .contains("add --yes");
+        assertFails("BACKUP_KEY_MISSING", backup("prune", "pruned", "--keep", "1ms", "--yes"));
+        assertThat(files("pruned")).isEqualTo(files);
+        assertFails("BACKUP_NOT_FOUND", backup("prune", "mistyped", "--keep", "1ms", "--yes"));
+        assertThat(folder.resolve("mistyped")).doesNotExist();
+
+        assertThat(
+                        good(backup("prune", "pruned", KEY, key, "--keep", "1ms", "--yes"))
+                                .get("firstBackup")
+                                .asInt())
+                .isEqualTo(3);
+        assertThat(folder.resolve("pruned/backup-000002")).doesNotExist();
+        append();
+        JsonNode next = good(backup("create", "pruned", KEY, key));
+        assertThat(next.get("backup").asInt()).isEqualTo(4);
+        assertThat(next.get("copiedEvents").asInt()).isEqualTo(10);
+        assertThat(
+                        good(trial("pruned", Files.createDirectory(folder.resolve("temporary")))
+                                        .run(PATIENCE))
+                                .at("/restore/done"))
+                .isEqualTo(next.get("events"));
+    }
 }

@@ -183,14 +183,16 @@ class BackupS3IT {
                                         "backup",
                                         "create",
                                         url,
+                                        "--full=" + (round == 2),
                                         "--json",
                                         "--server",
                                         "127.0.0.1:" + node.port(),
                                         "--timeout",
                                         "60s"));
                 assertThat(backup.get("backup").asInt()).isEqualTo(round);
-                assertThat(backup.get("copiedEvents").asInt()).isEqualTo(10);
+                assertThat(backup.get("copiedEvents").asInt()).isEqualTo(10 * round);
             }
+            good(command(proxy.port(), "backup", "prune", url, "--keep", "1ms", "--yes", "--json"));
             seen.clear();
             assertThat(
                             good(command(
@@ -207,16 +209,13 @@ class BackupS3IT {
         try (S3Store store = store(port, "für später/a+b", PATIENCE)) {
             assertThat(store.list(""))
                     .containsExactlyInAnyOrder(
-                            "backup-000001",
-                            "backup-000001.complete",
-                            "backup-000002",
-                            "backup-000002.complete");
-            store.delete("backup-000001/p0-h0-0.events");
+                            "backup-000002", "backup-000002.complete", "backup-000002.first");
+            store.delete("backup-000002/p0-h0-0.events");
         }
         assertFails(
                 command(port, "backup", "verify", url),
                 "BACKUP_DAMAGED",
-                "backup-000001/p0-h0-0.events is missing");
+                "backup-000002/p0-h0-0.events is missing");
     }
 
     @Test

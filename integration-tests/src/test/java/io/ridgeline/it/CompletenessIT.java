@@ -52,6 +52,7 @@ class CompletenessIT {
                     "append",
                     "audit",
                     "backup list",
+                    "backup prune",
                     "balance",
                     "bench",
                     "completion",

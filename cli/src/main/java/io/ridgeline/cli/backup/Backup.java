@@ -19,7 +19,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// A complete backup. It builds on all earlier ones in its folder.
+/// A complete backup. It builds on the earlier ones in its folder, back to the last full one.
 ///
 /// @param number its number in the folder, from 1
 /// @param checksum the checksum of the manifest
@@ -49,6 +49,16 @@ public record Backup(int number, BackupManifest manifest, ByteString checksum) {
         SortedMap<Integer, List<Integer>> parents = new TreeMap<>();
         points.forEach(point -> parents.put(point.getPartition(), point.getParentsList()));
         return new Lineage(parents);
+    }
+
+    /// {@return whether it needs no events of earlier backups}
+    boolean isFull() {
+        return manifest.getPartitionsList().stream().allMatch(each -> each.getKeptFiles() == 0);
+    }
+
+    /// {@return whether the cluster had finished the upgrade to commit times}
+    boolean hasCommitTimes() {
+        return points().stream().anyMatch(point -> point.getClock() != 0);
     }
 
     /// {@return the id of the original cluster}

@@ -17,6 +17,7 @@ public final class BackupChain {
     private final BackupFolder folder;
     private final List<Backup> backups = new ArrayList<>();
     private final boolean hasIncomplete;
+    private final int first;
     private final int last;
     private @Nullable BackupException damage;
 
@@ -24,17 +25,31 @@ public final class BackupChain {
     ///
     /// @throws BackupException if the key does not fit the folder
     public BackupChain(BackupFolder folder) {
+        this(folder, folder.firstNumber());
+    }
+
+    /// Ignores the backups before a full one.
+    BackupChain(BackupFolder folder, int first) {
         this.folder = folder;
+        this.first = first;
         last = folder.lastNumber();
-        hasIncomplete = last > 0 && folder.lacks(BackupFolder.manifestPath(last));
+        // The first backup after a prune was complete, so a missing manifest is damage there.
+        hasIncomplete =
+                last > (isPruned() ? first : 0) && folder.lacks(BackupFolder.manifestPath(last));
         try {
-            for (int number = 1; number <= (hasIncomplete ? last - 1 : last); number++) {
+            for (int number = first; number <= (hasIncomplete ? last - 1 : last); number++) {
                 String path = BackupFolder.manifestPath(number);
                 var content = folder.read(path, BackupManifest.parser());
-                if (!content.message().getPreviousChecksum().equals(lastChecksum())) {
+                Backup backup = new Backup(number, content.message(), content.file().getChecksum());
+                if (number == first && isPruned()) {
+                    if (!backup.isFull()) {
+                        throw BackupException.damaged(
+                                path, "is marked as the first, but needs earlier backups");
+                    }
+                } else if (!content.message().getPreviousChecksum().equals(lastChecksum())) {
                     throw BackupException.damaged(path, "does not continue the backup before it");
                 }
-                backups.add(new Backup(number, content.message(), content.file().getChecksum()));
+                backups.add(backup);
             }
         } catch (BackupException e) {
             if (e.concernsKey() && backups.isEmpty()) {
@@ -51,6 +66,19 @@ public final class BackupChain {
 
     BackupFolder folder() {
         return folder;
+    }
+
+    boolean isPruned() {
+        return first > 1;
+    }
+
+    int nextNumber() {
+        return first + backups.size();
+    }
+
+    /// {@return a usable backup and those after it}
+    List<Backup> from(Backup backup) {
+        return backups().subList(backup.number() - first, backups.size());
     }
 
     ByteString lastChecksum() {
@@ -85,7 +113,10 @@ public final class BackupChain {
 
     /// {@return the number of files that the folder is known to need}
     public long expectedFiles() {
-        return last + backups.stream().flatMap(each -> Backup.files(each.manifest())).count();
+        return last
+                - first
+                + 1
+                + backups.stream().flatMap(each -> Backup.files(each.manifest())).count();
     }
 
     void requireIntactManifests() {
@@ -111,18 +142,18 @@ public final class BackupChain {
     ///
     /// @throws BackupException if there is none
     public Backup get(int number) {
-        if (number < 1 || number > backups.size()) {
+        if (number < first || number >= nextNumber()) {
             throw notFound(
-                    "there is no backup %d; choose one from 1 to %d"
-                            .formatted(number, newest().number()));
+                    "there is no backup %d; choose one from %d to %d"
+                            .formatted(number, first, newest().number()));
         }
-        return backups.get(number - 1);
+        return backups.get(number - first);
     }
 
     /// {@return the files with all events of a partition in a backup, in order and without gaps}
     List<EventFile> files(Backup backup, int partition) {
         List<EventFile> files = new ArrayList<>();
-        for (Backup each : backups.subList(0, backup.number())) {
+        for (Backup each : backups.subList(0, backup.number() - first + 1)) {
             PartitionIncrement increment = each.increment(partition).orElse(null);
             if (increment == null) {
                 continue;

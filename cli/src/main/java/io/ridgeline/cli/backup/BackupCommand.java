@@ -19,11 +19,12 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "backup",
-        description = "Save a running cluster to a folder, and check its backups.",
+        description = "Save a running cluster to a folder, and check and prune its backups.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             BackupCommand.Create.class,
             BackupCommand.ListBackups.class,
+            PruneCommand.class,
             BackupCommand.Verify.class
         })
 public final class BackupCommand {
@@ -40,6 +41,7 @@ public final class BackupCommand {
         fields.put("addedEvents", backup.addedEvents());
         fields.put("addedBytes", backup.addedBytes());
         fields.put("position", backup.position());
+        fields.put("full", backup.isFull());
         fields.put("encrypted", folder.isEncrypted());
         return fields;
     }
@@ -54,11 +56,17 @@ public final class BackupCommand {
     static final class Create extends BackupSubcommand {
         @Mixin ServerOptions server = new ServerOptions();
 
+        @Option(
+                names = "--full",
+                description =
+                        "Copy all events again, so that 'backup prune' can later delete the backups before this one.")
+        boolean isFull;
+
         @Override
         void run(BackupFolder folder, Progress progress) throws IOException {
             BackupWriter.Result result;
             try (RidgelineClient client = server.connectPatiently(terminal())) {
-                result = BackupWriter.create(client, folder, counter(progress));
+                result = BackupWriter.create(client, folder, isFull, counter(progress));
             }
             progress.close();
             Backup backup = result.backup();
@@ -103,14 +111,16 @@ public final class BackupCommand {
             if (common.json) {
                 chain.backups().forEach(backup -> printJson(fields(folder, backup)));
             } else if (!chain.backups().isEmpty()) {
-                Table table = new Table("backup", "time", "events", "new events", "new bytes");
+                Table table =
+                        new Table("backup", "time", "events", "new events", "new bytes", "kind");
                 for (Backup backup : chain.backups()) {
                     table.row(
                             backup.number(),
                             backup.time(),
                             "%,d".formatted(backup.events()),
                             "%,d".formatted(backup.addedEvents()),
-                            "%,d".formatted(backup.addedBytes()));
+                            "%,d".formatted(backup.addedBytes()),
+                            backup.isFull() ? "full" : "incremental");
                 }
                 terminal().print(table);
             }

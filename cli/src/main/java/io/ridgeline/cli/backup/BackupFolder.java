@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -31,9 +32,16 @@ import org.jspecify.annotations.Nullable;
 /// has a manifest. Files appear atomically, have a checksum, and never change. An empty file beside
 /// the subfolder reveals the loss of all of it; backups of release 7dbcdf86 have none.
 ///
+/// After a prune, an empty file such as `backup-000008.first` names the first backup that counts.
+///
 /// Methods throw [BackupException] for damage, and [UncheckedIOException] for other failures.
 public final class BackupFolder {
-    private static final Pattern SUBFOLDER = Pattern.compile("backup-([0-9]{6,9})(?:\\.complete)?");
+    private static final Pattern SUBFOLDER =
+            Pattern.compile("backup-([0-9]{6,9})(?:\\.complete|\\.first)?");
+
+    private static final Pattern FIRST_MARKER = Pattern.compile("backup-([0-9]{6,9})\\.first");
+    private static final Pattern ENTRY =
+            Pattern.compile("backup-([0-9]{6,9})(\\.(?:complete|first)(?:\\.tmp)?)?");
 
     private final BackupStore store;
     private final FileCodec codec;
@@ -80,12 +88,48 @@ public final class BackupFolder {
 
     /// {@return the highest number of a backup, complete or not; 0 if there is none}
     int lastNumber() {
+        return highest(SUBFOLDER);
+    }
+
+    /// {@return the number of the oldest backup that was not pruned}
+    int firstNumber() {
+        return Math.max(1, highest(FIRST_MARKER));
+    }
+
+    private int highest(Pattern names) {
         return list("").stream()
-                .map(SUBFOLDER::matcher)
+                .map(names::matcher)
                 .filter(Matcher::matches)
                 .mapToInt(name -> Integer.parseInt(name.group(1)))
                 .max()
                 .orElse(0);
+    }
+
+    /// {@return the paths of everything that belongs to the backups before one, each subfolder
+    /// after its files}
+    List<String> pathsBefore(int backup) {
+        List<String> paths = new ArrayList<>();
+        for (String name : list("").stream().sorted().toList()) {
+            Matcher entry = ENTRY.matcher(name);
+            if (entry.matches() && Integer.parseInt(entry.group(1)) < backup) {
+                if (entry.group(2) == null) {
+                    list(name).forEach(file -> paths.add(name + "/" + file));
+                }
+                paths.add(name);
+            }
+        }
+        return paths;
+    }
+
+    /// Makes a full backup the first one in a single durable step, and then deletes the earlier
+    /// ones.
+    void deleteBefore(int backup) throws IOException {
+        store.write(subfolder(backup) + ".first", new byte[0]);
+        store.sync("");
+        for (String path : pathsBefore(backup)) {
+            store.delete(path);
+        }
+        store.sync("");
     }
 
     private List<String> list(String folder) {

@@ -36,6 +36,7 @@ public final class BackupWriter {
     private final BackupChain chain;
     private final @Nullable Backup previous;
     private final int number;
+    private final boolean isFull;
     private final SortedMap<Integer, BackupPoint> points;
     private final FileCodec.Format format;
 
@@ -50,14 +51,16 @@ public final class BackupWriter {
     /// @param notifiedNodes the nodes that know of it
     public record Result(Backup backup, List<String> silentNodes, List<String> notifiedNodes) {}
 
-    private BackupWriter(RidgelineClient client, BackupFolder folder, LongConsumer progress) {
+    private BackupWriter(
+            RidgelineClient client, BackupFolder folder, boolean isFull, LongConsumer progress) {
+        this.isFull = isFull;
         this.cluster = client.backups();
         this.folder = folder;
         this.progress = progress;
         chain = new BackupChain(folder);
         chain.requireIntactManifests();
-        number = chain.backups().size() + 1;
-        previous = number == 1 ? null : chain.newest();
+        number = chain.nextNumber();
+        previous = chain.backups().isEmpty() ? null : chain.newest();
         folder.requireSameKey(number);
         // Fixed first, however long the copy takes.
         points = BackupCut.of(client);
@@ -73,12 +76,14 @@ public final class BackupWriter {
 
     /// Creates a backup, and returns once it is durable.
     ///
+    /// @param isFull whether to copy all events again
     /// @param progress receives numbers of copied events, on any thread
-    public static Result create(RidgelineClient client, BackupFolder folder, LongConsumer progress)
+    public static Result create(
+            RidgelineClient client, BackupFolder folder, boolean isFull, LongConsumer progress)
             throws IOException {
         Closeable lock = folder.lock();
         try (lock) {
-            return new BackupWriter(client, folder, progress).write();
+            return new BackupWriter(client, folder, isFull, progress).write();
         }
     }
 
@@ -198,6 +203,9 @@ public final class BackupWriter {
                     Code.BACKUP_MISMATCH,
                     "partition %d lacks events of backup %d, as if its disks were reset to an older state; keep this folder, and back up to a new one"
                             .formatted(point.getPartition(), previous.number()));
+        }
+        if (isFull) {
+            return new ArrayList<>();
         }
         files.forEach(file -> folder.requirePresent(file.getFile()));
         return files;

@@ -135,6 +135,14 @@ public final class RestorePlan {
                                 chain.notFound(
                                         "the newest backup is from %s, before %s; omit --to-time to restore all of it, or create another backup"
                                                 .formatted(chain.newest().time(), time)));
+        Backup oldest = chain.backups().getFirst();
+        // The marks that would reveal a recovery are gone.
+        if (chain.isPruned() && time.isBefore(oldest.time()) && !approximate) {
+            throw new BackupException(
+                    Code.TIME_MARKS_MISSING,
+                    "the backups before %s were pruned; choose a later time, or add --approximate to restore the events of %s that backup %d still has"
+                            .formatted(oldest.time(), time, oldest.number()));
+        }
         SortedMap<Integer, PointInTime> ends = new TreeMap<>();
         backup.points()
                 .forEach(point ->
@@ -324,7 +332,7 @@ public final class RestorePlan {
         BackupPoint own = backup.point(partition);
         SortedMap<Long, SkipRecord> skipped = new TreeMap<>();
         SortedMap<Integer, Long> histories = new TreeMap<>();
-        for (Backup each : chain.backups().subList(backup.number() - 1, chain.backups().size())) {
+        for (Backup each : chain.from(backup)) {
             BackupPoint point = each.point(partition);
             long shared =
                     Math.min(

@@ -1,0 +1,59 @@
+package io.ridgeline.cli.backup;
+
+import io.ridgeline.cli.backup.BackupException.Code;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/// The backups to delete from a folder: those before the last full backup that is older than a
+/// time. The state of every later time stays restorable.
+///
+/// @param first the oldest backup to keep
+/// @param hasWork whether anything is to be deleted, which includes the rest of an interrupted
+///   prune
+record PrunePlan(BackupChain chain, Backup first, boolean hasWork) {
+    /// @throws BackupException if there is no backup, or a manifest is damaged
+    static PrunePlan of(BackupFolder folder, Instant keepFrom) {
+        BackupChain chain = new BackupChain(folder);
+        var _ = chain.newest();
+        Backup first = chain.backups().getFirst();
+        for (Backup each : chain.backups()) {
+            // Stops at the first recent one, since a clock may have been set back after it.
+            if (each.time().isAfter(keepFrom)) {
+                break;
+            }
+            // Release 7dbcdf86 cannot read a pruned folder.
+            if (each.isFull() && each.hasCommitTimes()) {
+                first = each;
+            }
+        }
+        return new PrunePlan(chain, first, !folder.pathsBefore(first.number()).isEmpty());
+    }
+
+    List<Backup> deleted() {
+        return chain.backups().stream().filter(each -> each.number() < first.number()).toList();
+    }
+
+    List<Backup> kept() {
+        return chain.from(first);
+    }
+
+    /// Reads all backups that stay, since the others may be the only intact ones.
+    ///
+    /// @param progress receives numbers of verified events
+    void requireKeptIntact(LongConsumer progress) {
+        List<String> problems = new BackupChain(chain.folder(), first.number()).verify(progress);
+        if (!problems.isEmpty()) {
+            throw new BackupException(
+                    Code.BACKUP_DAMAGED,
+                    "nothing was deleted, since the backups that would stay are damaged: "
+                            + problems.getFirst());
+        }
+    }
+
+    /// Deletes the backups. The caller holds the lock of the folder.
+    void execute() throws IOException {
+        chain.folder().deleteBefore(first.number());
+    }
+}
