@@ -1,8 +1,8 @@
 package io.ridgeline.cli.backup;
 
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.cli.command.AgeConverter;
 import io.ridgeline.cli.command.Confirmation;
-import io.ridgeline.cli.command.DurationConverter;
 import io.ridgeline.cli.output.Progress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -23,9 +23,9 @@ import picocli.CommandLine.Option;
 final class PruneCommand extends BackupSubcommand {
     @Option(
             names = "--keep",
-            paramLabel = "DURATION",
+            paramLabel = "AGE",
             required = true,
-            converter = DurationConverter.class,
+            converter = AgeConverter.class,
             description = "How far back restores must remain possible, as in 30d.")
     Duration keep = Duration.ZERO;
 

@@ -12,7 +12,7 @@ public final class AgeConverter implements ITypeConverter<Duration> {
 
     @Override
     public Duration convert(String text) {
-        if (!text.strip().matches("[0-9.]+ ?(s|sec|min|h|d)")) {
+        if (!text.strip().matches("[0-9.]+ ?(ms|s|sec|min|h|d)")) {
             throw new TypeConversionException(
                     "'"
                             + text
