@@ -293,7 +293,13 @@ class ValueFormsTest {
         }
         line.add(form);
         root.parseArgs(line.toArray(String[]::new));
-        Object value = argument.getValue();
+        // A refused value leaves the default in place.
+        boolean isRefused =
+                command.getParseResult().errors().stream()
+                        .anyMatch(error ->
+                                error instanceof CommandLine.ParameterException wrong
+                                        && argument.equals(wrong.getArgSpec()));
+        Object value = isRefused ? null : argument.getValue();
         if (value instanceof StartValue start) {
             value = start.isTime() ? new TimeOptions.Value(start.text()) : start.text();
         }

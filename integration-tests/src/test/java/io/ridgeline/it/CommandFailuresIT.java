@@ -57,7 +57,7 @@ class CommandFailuresIT {
                     entry("FIRST", "0"),
                     entry("SECOND", "1"),
                     entry("PARTITION:HISTORY:SEQUENCE", "0:0:99"),
-                    entry("DURATION", "30d"),
+                    entry("AGE", "30d"),
                     entry("FILE", "{}/schema.json"),
                     entry("FOLDER", "{}/backups"));
 
