@@ -215,15 +215,34 @@ public final class RecordedEvent {
     }
 
     /// {@return whether this is the placeholder of an event that an operator has hidden, because
-    /// consumers could not process it}
+    /// consumers could not process it, or of one that is [erased][#isErased]}
     ///
     /// It has the id, stream, version, sequence and time of the hidden event. Its type is
-    /// `$skipped`, and it has no data, metadata or tags. A consumer that keeps count of versions
-    /// must count it, and can otherwise ignore it.
+    /// `$skipped`, and it has none of the data, metadata or tags. A consumer that keeps count of
+    /// versions must count it, and can otherwise ignore it.
     ///
     /// @see Operations#skip(RecordedEvent, String)
     public boolean isSkipped() {
         return (int) index().type == SKIPPED.length() && type().equals(SKIPPED);
+    }
+
+    /// {@return whether this is the [placeholder][#isSkipped] of an erased event} Its metadata is
+    /// `{"erased":true}`.
+    ///
+    /// @see Erasures
+    public boolean isErased() {
+        return isSkipped() && metadata().hasRemaining();
+    }
+
+    /// {@return whether this is the notice that events of a stream were erased}
+    ///
+    /// Its type is `$erasure`, and its stream is `$erased/` followed by the name of that stream.
+    /// Its data has that name, and the ranges of the erased versions, as in
+    /// `{"stream":"user-7","versions":[[0,4],[9,9]]}`.
+    ///
+    /// @see Erasures
+    public boolean isErasureNotice() {
+        return type().equals("$erasure");
     }
 
     /// {@return the media type of the data; empty means `application/json`}

@@ -397,6 +397,11 @@ public final class RidgelineClient implements AutoCloseable {
         return new Retention(unaryCalls, nodes);
     }
 
+    /// {@return the means to destroy the content of events}
+    public Erasures erasures() {
+        return new Erasures(unaryCalls, nodes);
+    }
+
     /// {@return the schema registry}
     public Schemas schemas() {
         return new Schemas(unaryCalls, nodes);

@@ -23,6 +23,9 @@ public final class Events {
     /// Precedes the digest of a purged event: no tags, no metadata, no data, and extension 1.
     private static final byte[] PURGED = {0, 0, 0, 1};
 
+    /// The content of an erased event: no tags, no metadata, no data, and extension 2.
+    private static final byte[] ERASED = {0, 0, 0, 2};
+
     private final Transaction transaction;
     private final byte[] bytes;
 
@@ -287,12 +290,17 @@ public final class Events {
     /// {@return whether the current event of another cursor has the same id, stream, type, content
     /// type, schema, tags, metadata and data}
     ///
-    /// Creation time, sequence and version may differ (M11).
+    /// Creation time, sequence and version may differ (M11). If one of the events is erased, only
+    /// their ids and streams are compared.
     public boolean sameContent(Events other) {
-        return idHigh() == other.idHigh()
-                && idLow() == other.idLow()
-                && stream().equals(other.stream())
-                && schemaId == other.schemaId
+        if (idHigh() != other.idHigh()
+                || idLow() != other.idLow()
+                || !stream().equals(other.stream())) {
+            return false;
+        } else if (isErased() || other.isErased()) {
+            return true;
+        }
+        return schemaId == other.schemaId
                 && type().equals(other.type())
                 && contentType().equals(other.contentType())
                 && (isPurged() == other.isPurged()
@@ -310,6 +318,17 @@ public final class Events {
                         PURGED,
                         0,
                         PURGED.length);
+    }
+
+    /// {@return whether an [Erasure] has removed the tags, metadata and data, without a digest}
+    public boolean isErased() {
+        return end - contentOffset == ERASED.length
+                && Arrays.equals(bytes, contentOffset, end, ERASED, 0, ERASED.length);
+    }
+
+    /// {@return whether the event has tags, metadata, data, or a digest of them}
+    public boolean hasContent() {
+        return end - contentOffset >= ERASED.length && !isErased();
     }
 
     /// {@return the number of bytes by which a purge would shorten the content of the event}
@@ -351,6 +370,14 @@ public final class Events {
         } else {
             out.raw(content());
         }
+        out.endSized(start);
+    }
+
+    /// Encodes the event again, without its content.
+    void writeErased(ByteWriter out) {
+        int start = out.beginSized();
+        out.raw(ByteBuffer.wrap(bytes, idOffset, contentOffset - idOffset));
+        out.raw(ByteBuffer.wrap(ERASED));
         out.endSized(start);
     }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 ///   varint number of tags, followed by key and value of each as strings, sorted by key and value,
 ///   varint length and metadata, varint length and data,
 ///   remaining bytes: extensions of later versions, which are kept unchanged.
-///   A purged event has no tags, metadata and data, and as its extension the byte 1 and a digest
+///   A purged event has no tags, metadata and data, and as its extension the byte 1 and a digest.
+///   An erased event has none of them either, and as its extension the byte 2
 /// u64    from log version 6 on: the commit time, which the coordinator assigns; see Ordinals
 /// ```
 public final class Transaction {
@@ -366,7 +368,7 @@ public final class Transaction {
                 Arrays.copyOfRange(bytes, offset, offset + length), 0, length, false);
     }
 
-    /// {@return whether this is a [Trim]}
+    /// {@return whether this is a [Trim], or an [Erasure], which has the form of one}
     public boolean isTrim() {
         return types.getFirst().equals(Trim.TYPE);
     }
@@ -376,12 +378,29 @@ public final class Transaction {
     /// Events whose content is no longer than a digest stay as they are. With all events selected,
     /// the result is the same on every replica, whatever it has purged.
     public ByteBuffer purgedPayload(Predicate<Events> isSelected) {
+        return rewritten((event, out) -> event.write(out, isSelected.test(event)));
+    }
+
+    /// {@return the encoded form in which some events are [erased][Events#isErased]}
+    ///
+    /// An event grows by one byte if it [has no content][Events#hasContent], and never otherwise.
+    public ByteBuffer erasedPayload(Predicate<Events> isSelected) {
+        return rewritten((event, out) -> {
+            if (isSelected.test(event)) {
+                event.writeErased(out);
+            } else {
+                event.write(out, false);
+            }
+        });
+    }
+
+    private ByteBuffer rewritten(BiConsumer<Events, ByteWriter> writer) {
         ByteWriter out =
                 new ByteWriter(eventsOffset - offset + eventCount * Events.PURGED_BYTES_GUESS);
         out.raw(ByteBuffer.wrap(bytes, offset, eventsOffset - offset));
         Events events = events();
         while (events.next()) {
-            events.write(out, isSelected.test(events));
+            writer.accept(events, out);
         }
         if (isTimed()) {
             out.u64(commitTime());

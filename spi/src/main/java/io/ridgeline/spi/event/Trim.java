@@ -25,6 +25,8 @@ public record Trim(StreamKey stream, long lastVersion, long keepLast) {
     /// The first version of a stream with a tombstone.
     public static final long DELETED = Long.MAX_VALUE;
 
+    static final int REQUEST_BYTES = 2 * Long.BYTES;
+
     private static final String STREAM_PREFIX = TYPE + "/";
 
     /// {@return a request to delete all events of a stream, and to close it for good}
@@ -74,7 +76,9 @@ public record Trim(StreamKey stream, long lastVersion, long keepLast) {
                 || transaction.eventCount() != 1
                 || !event.next()
                 || !event.stream().startsWith(STREAM_PREFIX)
-                || event.metadataLength() != 2 * Long.BYTES
+                || (Erasure.isIn(transaction)
+                        ? event.metadataLength() < REQUEST_BYTES
+                        : event.metadataLength() != REQUEST_BYTES)
                 || event.dataLength() != Long.BYTES) {
             throw new MalformedDataException("the transaction is not a valid trim");
         }
@@ -86,8 +90,17 @@ public record Trim(StreamKey stream, long lastVersion, long keepLast) {
     /// @param id the idempotency key
     /// @param createdMicros the time of the request, in microseconds since 1970
     public Transaction toTransaction(UUID id, long createdMicros) {
+        return toTransaction(id, createdMicros, ByteBuffer.allocate(0));
+    }
+
+    /// @param rest follows the request in the metadata
+    Transaction toTransaction(UUID id, long createdMicros, ByteBuffer rest) {
         ByteBuffer request =
-                ByteBuffer.allocate(2 * Long.BYTES).putLong(lastVersion).putLong(keepLast).flip();
+                ByteBuffer.allocate(REQUEST_BYTES + rest.remaining())
+                        .putLong(lastVersion)
+                        .putLong(keepLast)
+                        .put(rest)
+                        .flip();
         return Transaction.of(
                 stream.partitionKey(),
                 List.of(

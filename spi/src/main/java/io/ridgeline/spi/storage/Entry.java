@@ -20,15 +20,16 @@ import org.jspecify.annotations.Nullable;
 /// 12 u64 index, from 1
 /// 20 u64 epoch
 /// 28 u8  kind
-/// 29 u8  version of the layout: 1, or 2 if events were purged
-/// 30 u16 flags, 0
+/// 29 u8  version of the layout: 1; 2 if events were purged; 3 if anything was erased
+/// 30 u16 in version 3 the length of the padding, otherwise 0
 /// 32     payload
 ///    u32 only in version 2: the original checksum, which counts as payload for the length
+///        only in version 3: zeros as padding, which count likewise
 /// ```
 ///
 /// Entries are immutable, and any thread may read them: do not change the bytes of a buffer after
 /// an entry was created from it. Entries of a partition with the same index and epoch are equal,
-/// except for what each replica has [purged][#purge].
+/// except for what each replica has [purged][#purge] or [erased][ErasedEntries].
 public final class Entry {
     /// The length of the header, in bytes.
     public static final int HEADER_BYTES = 32;
@@ -37,6 +38,7 @@ public final class Entry {
     public static final int VERSION = 1;
 
     private static final int PURGED_VERSION = 2;
+    private static final int ERASED_VERSION = 3;
 
     private static final int CHECKSUM = 4;
     private static final int PARTITION = 8;
@@ -44,6 +46,7 @@ public final class Entry {
     private static final int EPOCH = 20;
     private static final int KIND = 28;
     private static final int VERSION_OFFSET = 29;
+    private static final int PADDING = 30;
 
     private final ByteBuffer encoded;
     private final long index;
@@ -96,6 +99,9 @@ public final class Entry {
             return this;
         }
         ByteBuffer payload = transaction().purgedPayload(isTrimmed);
+        if (isErased()) {
+            return payload.remaining() < payload().remaining() ? erased(payload, 0) : this;
+        }
         int length = HEADER_BYTES + payload.remaining() + Integer.BYTES;
         if (length >= lengthBytes()) {
             return this;
@@ -105,6 +111,29 @@ public final class Entry {
         room.putInt(length - Integer.BYTES, originalChecksum());
         seal(room, partition(), position(), kind, PURGED_VERSION);
         return new Entry(room, null);
+    }
+
+    /// {@return this entry with another payload, and without its original checksum}
+    Entry erased(ByteBuffer payload, int paddingBytes) {
+        ByteBuffer room = ByteBuffer.allocate(HEADER_BYTES + payload.remaining() + paddingBytes);
+        room.put(HEADER_BYTES, payload, payload.position(), payload.remaining());
+        room.putChar(PADDING, (char) paddingBytes);
+        seal(room, partition(), position(), kind, ERASED_VERSION);
+        return new Entry(room, null);
+    }
+
+    /// {@return this erased entry, filled up with zeros} For a storage that replaces entries in
+    /// place.
+    ///
+    /// @param lengthBytes at most 65,535 more than the length without padding
+    /// @throws IllegalArgumentException if the entry is not erased, or the length is out of range
+    public Entry paddedTo(int lengthBytes) {
+        int padding = lengthBytes - HEADER_BYTES - payload().remaining();
+        if (!isErased() || padding < 0 || padding > Character.MAX_VALUE) {
+            throw new IllegalArgumentException(
+                    "cannot pad " + this + " to " + lengthBytes + " bytes");
+        }
+        return erased(payload(), padding);
     }
 
     private static void seal(
@@ -119,7 +148,9 @@ public final class Entry {
         room.putLong(EPOCH, position.epoch());
         room.put(KIND, (byte) kind.code());
         room.put(VERSION_OFFSET, (byte) version);
-        room.putShort(VERSION_OFFSET + 1, (short) 0);
+        if (version != ERASED_VERSION) {
+            room.putShort(PADDING, (short) 0);
+        }
         room.putInt(CHECKSUM, checksum(room, room.limit()));
     }
 
@@ -149,8 +180,11 @@ public final class Entry {
                             .formatted(encoded.getInt(CHECKSUM), found));
         }
         int version = encoded.get(VERSION_OFFSET) & 0xFF;
-        if (version != VERSION && version != PURGED_VERSION) {
-            throw new MalformedDataException("entry version " + version + ", known are 1 and 2");
+        if (version < VERSION || version > ERASED_VERSION) {
+            throw new MalformedDataException("entry version " + version + ", known are 1 to 3");
+        }
+        if (version == ERASED_VERSION && encoded.getChar(PADDING) > length - HEADER_BYTES) {
+            throw new MalformedDataException("erased entry with more padding than payload");
         }
         if (version == PURGED_VERSION && length < HEADER_BYTES + Integer.BYTES) {
             throw new MalformedDataException("purged entry without its original checksum");
@@ -204,14 +238,22 @@ public final class Entry {
     }
 
     /// {@return the checksum that the entry had before any [#purge], which is the same on all
-    /// replicas}
+    /// replicas} It is 0 once the entry is erased, because it could confirm a guess of the content.
     public int originalChecksum() {
+        if (isErased()) {
+            return 0;
+        }
         return isPurged() ? encoded.getInt(encoded.limit() - Integer.BYTES) : checksum();
     }
 
     /// {@return whether this is a result of [#purge]}
     public boolean isPurged() {
         return encoded.get(VERSION_OFFSET) == PURGED_VERSION;
+    }
+
+    /// {@return whether [ErasedEntries] has changed this entry} Its events may be purged, too.
+    public boolean isErased() {
+        return encoded.get(VERSION_OFFSET) == ERASED_VERSION;
     }
 
     /// {@return whether the payload is a [#transaction]}
@@ -231,8 +273,8 @@ public final class Entry {
 
     /// {@return the payload; do not change it}
     public ByteBuffer payload() {
-        return encoded.slice(
-                HEADER_BYTES, encoded.limit() - HEADER_BYTES - (isPurged() ? Integer.BYTES : 0));
+        int trailer = isErased() ? encoded.getChar(PADDING) : isPurged() ? Integer.BYTES : 0;
+        return encoded.slice(HEADER_BYTES, encoded.limit() - HEADER_BYTES - trailer);
     }
 
     /// {@return the payload as a transaction, which is validated at the first call}

@@ -17,7 +17,8 @@ public enum EntryKind {
     /// The placeholder for a lost entry without events, see [Condition.GaveUp].
     GIVEN_UP(5),
     /// A change of the partition keys that are locked by transactions over several keys. It may
-    /// contain a client's data, so it must not use the reserved disk space.
+    /// contain a client's data, so it must not use the reserved disk space. Once it is
+    /// [erased][ErasedEntries], it has no payload.
     LOCKS(6),
     /// Deletes the oldest events of a stream. The payload is a transaction with one event, see
     /// [io.ridgeline.spi.event.Trim]. Storage indexes it like any other.

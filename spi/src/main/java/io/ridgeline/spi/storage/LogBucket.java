@@ -28,6 +28,21 @@ public interface LogBucket extends AutoCloseable {
     /// @throws StorageException of kind `FULL` if nothing has changed, `FAILED` or `CLOSED`
     void remove(PartitionId partition);
 
+    /// {@return whether the storage implements [PartitionLog#erase] and [#eraseRemoved]} The
+    /// receipt of an erasure names the nodes whose storage does not.
+    default boolean canErase() {
+        return false;
+    }
+
+    /// Destroys all that is left of removed and formatted logs, however little space that frees.
+    /// The work is done by [#maintain], or in the background. It must be cheap to call this again
+    /// and again.
+    ///
+    /// @return whether nothing is left, so that no crash brings it back; false unless [#canErase]
+    default boolean eraseRemoved() {
+        return false;
+    }
+
     /// {@return whether the storage is reached through a network}
     ///
     /// Calls may then block for long, so the server makes them only in threads that may wait, and

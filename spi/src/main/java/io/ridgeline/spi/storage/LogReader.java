@@ -13,8 +13,8 @@ import java.util.UUID;
 /// the disk.
 ///
 /// Queries see all entries up to `lastIndex`, durable or not. To show only confirmed entries, pass
-/// the index of the watermark. Confirmed entries change only by [Entry#purge], while a truncation
-/// may remove others between two calls.
+/// the index of the watermark. Confirmed entries change only by [Entry#purge] and [ErasedEntries],
+/// while a truncation may remove others between two calls.
 ///
 /// Every entry that comes from the disk is verified by its checksum. A damaged entry is never
 /// returned: the query returns the entries before it, or throws [StorageException] of kind

@@ -72,6 +72,28 @@ public interface PartitionLog {
     /// @throws StorageException of kind `FULL` if nothing has changed, or `FAILED`
     boolean repair(Entry entry);
 
+    /// Destroys erased content, if the storage [can][LogBucket#canErase]. The work is done by
+    /// [LogBucket#maintain], or in the background. The server hides the content meanwhile.
+    ///
+    /// The storage puts each [ErasedEntries#replacement] in the place of its entry. It also
+    /// destroys all other traces: the index entries of the tags, checksums of the old content, and
+    /// copies, such as those that were truncated or repaired. Every storage must accept entries
+    /// that arrive in their erased form, with [#append] or [#repair].
+    ///
+    /// The server calls this after it has opened a log with confirmed erasures, and after each
+    /// further one. [ErasedEntries#lastIndex] is at or below the watermark, so it can be lower than
+    /// before a crash.
+    ///
+    /// @param erased the content of all erasures up to its last index
+    default void erase(ErasedEntries erased) {}
+
+    /// {@return the highest [ErasedEntries#lastIndex] whose content is destroyed, so that no crash
+    /// brings it back; 0 if there is none} It must be cheap. After a start, it may be lower until
+    /// the storage has checked its data again.
+    default long erasedIndex() {
+        return 0;
+    }
+
     /// {@return the epoch of the entry at an index; 0 for index 0, and −1 if there is no entry}
     long epochAt(long index);
 

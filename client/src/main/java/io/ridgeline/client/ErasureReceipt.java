@@ -1,0 +1,71 @@
+package io.ridgeline.client;
+
+import io.ridgeline.api.v1.NodeErasure;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/// The state of all erasures that were acknowledged before it was requested.
+///
+/// @param time the time of the node that has issued it
+/// @param nodes all nodes of the cluster, sorted by name
+/// @param outOfReach the places that Ridgeline cannot reach, for people
+public record ErasureReceipt(Instant time, List<NodeState> nodes, List<String> outOfReach) {
+    /// The progress of a node. This type may grow in later releases.
+    public enum State {
+        /// It has destroyed all erased content.
+        FINISHED,
+        /// It is catching up, or still destroying content.
+        PENDING,
+        /// It has not answered, and continues when it returns.
+        UNREACHABLE,
+        /// Its storage plugin cannot erase. The node hides the content, but keeps it.
+        UNSUPPORTED
+    }
+
+    /// The erasures on one node.
+    ///
+    /// @param node its name
+    /// @param state its progress
+    /// @param storage the name of its storage plugin; empty if it has not answered
+    /// @param pendingPartitions the partitions whose replica on this node is not finished
+    public record NodeState(
+            String node, State state, String storage, List<Integer> pendingPartitions) {}
+
+    /// Copies the lists.
+    public ErasureReceipt {
+        nodes = List.copyOf(nodes);
+        outOfReach = List.copyOf(outOfReach);
+    }
+
+    /// {@return whether every node has destroyed all erased content}
+    public boolean isFinished() {
+        return nodes.stream().allMatch(node -> node.state() == State.FINISHED);
+    }
+
+    /// {@return whether further waiting can change a state}
+    public boolean isInProgress() {
+        return nodes.stream()
+                .anyMatch(
+                        node -> node.state() == State.PENDING || node.state() == State.UNREACHABLE);
+    }
+
+    static ErasureReceipt of(io.ridgeline.api.v1.ErasureReceipt message) {
+        return new ErasureReceipt(
+                Instant.EPOCH.plus(message.getTimeMicros(), ChronoUnit.MICROS),
+                message.getNodesList().stream().map(ErasureReceipt::node).toList(),
+                message.getOutOfReachList());
+    }
+
+    private static NodeState node(NodeErasure message) {
+        State state =
+                switch (message.getState()) {
+                    case FINISHED -> State.FINISHED;
+                    case UNREACHABLE -> State.UNREACHABLE;
+                    case UNSUPPORTED -> State.UNSUPPORTED;
+                    case PENDING, STATE_UNSPECIFIED, UNRECOGNIZED -> State.PENDING;
+                };
+        return new NodeState(
+                message.getNode(), state, message.getStorage(), message.getPendingPartitionsList());
+    }
+}
