@@ -35,6 +35,9 @@ public final class Protocol {
     /// The first version with tombstones, and with conditions that ignore trimmed events.
     public static final int TOMBSTONES = 6;
 
+    /// The first log version that can contain erasures and erased entries.
+    public static final int ERASURES = 6;
+
     /// The supported versions. A release that raises the highest one keeps the one before, so that
     /// nodes can be upgraded one after the other.
     public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 6);

@@ -15,6 +15,7 @@ import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.StorageException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Appends a page of a [Restore], without the transactions that the log has already (B2).
@@ -72,7 +73,7 @@ record RestoreTransactionsHandler(ReplicaLog log, ReplicaContext context, Restor
                     "its transaction has %d bytes; raise ridgeline.limits.transaction-bytes, and repeat the restore"
                             .formatted(transaction.lengthBytes()));
         } else if (log.memberships().confirmed().logVersion() < Protocol.TRIMS
-                && showsTrim(transaction)) {
+                && (transaction.isTrim() || hasAny(transaction, Events::isPurged))) {
             return new Refused(
                     Kind.OLD_LOG_VERSION,
                     "the log version does not allow trims; finish the upgrade, and repeat the restore");
@@ -80,6 +81,11 @@ record RestoreTransactionsHandler(ReplicaLog log, ReplicaContext context, Restor
             return new Refused(
                     Kind.OLD_LOG_VERSION,
                     "the log version does not allow commit times; finish the upgrade, and repeat the restore");
+        } else if (log.memberships().confirmed().logVersion() < Protocol.ERASURES
+                && hasAny(transaction, Events::isErased)) {
+            return new Refused(
+                    Kind.OLD_LOG_VERSION,
+                    "the log version does not allow erased events; finish the upgrade, and repeat the restore");
         } else if (context.clientBytesFree() < transaction.lengthBytes() + Entry.HEADER_BYTES) {
             return new Refused(
                     Kind.DISK_FULL, "the disk is full; free some space, and repeat the restore");
@@ -95,14 +101,14 @@ record RestoreTransactionsHandler(ReplicaLog log, ReplicaContext context, Restor
         return null;
     }
 
-    private static boolean showsTrim(Transaction transaction) {
+    private static boolean hasAny(Transaction transaction, Predicate<Events> isWanted) {
         Events event = transaction.events();
         while (event.next()) {
-            if (event.isPurged()) {
+            if (isWanted.test(event)) {
                 return true;
             }
         }
-        return transaction.isTrim();
+        return false;
     }
 
     /// Replies by itself, because it may throw.

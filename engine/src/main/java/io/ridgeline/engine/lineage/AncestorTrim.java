@@ -1,6 +1,7 @@
 package io.ridgeline.engine.lineage;
 
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
@@ -18,10 +19,15 @@ public final class AncestorTrim {
         return trim.toTransaction(idOf(ancestor, trim), 0);
     }
 
-    /// {@return false for other writes, even for a client's trim that has taken an old route}
+    /// {@return whether a write is meant for a partition even after its end} That includes
+    /// erasures, but no client's trim that has taken an old route.
     public static boolean isFor(PartitionId ancestor, Transaction transaction) {
-        return transaction.isTrim()
-                && transaction.firstEvent().id().equals(idOf(ancestor, Trim.of(transaction)));
+        return Erasure.isIn(transaction)
+                || (transaction.isTrim()
+                        && transaction
+                                .firstEvent()
+                                .id()
+                                .equals(idOf(ancestor, Trim.of(transaction))));
     }
 
     private static UUID idOf(PartitionId ancestor, Trim trim) {

@@ -172,7 +172,7 @@ public final class Ancestry {
     /// {@return the event with an id under a partition key}
     public Optional<EventLocation> find(String key, UUID id) {
         for (ReplicaLog each : logsOf(key)) {
-            Optional<EventLocation> found = each.storage().find(key, id);
+            Optional<EventLocation> found = each.erasures().find(key, id);
             if (found.isPresent()) {
                 return found;
             }

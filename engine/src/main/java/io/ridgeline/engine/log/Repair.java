@@ -72,9 +72,10 @@ public final class Repair {
                 request();
             }
         }
-        if (log.replicas().isConfigurationDamaged()) {
+        if (log.replicas().isConfigurationDamaged() || log.erasures().awaitRepair()) {
             search();
         }
+        log.destroyErased();
     }
 
     /// {@return whether all of the log can be read, as far as is known}
@@ -238,6 +239,7 @@ public final class Repair {
         if (repaired) {
             if (damaged.isEmpty()) {
                 log.countEvents();
+                log.destroyErased();
             }
             context.publish();
             request();

@@ -39,6 +39,7 @@ public final class ReplicaLog {
     private final Ancestry ancestry;
     private final EntryCheck entryCheck;
     private final CommitTimes times;
+    private final Erasures erasures;
     private final TailSequences tail = new TailSequences();
     private final Condition condition;
 
@@ -63,6 +64,7 @@ public final class ReplicaLog {
         this.context = context;
         this.partition = context.partition();
         this.log = log;
+        this.erasures = new Erasures(this, log);
         this.memberships = new Memberships();
         this.replicas = new ReplicaSet(this, context, placement);
         this.repair = new Repair(this, context);
@@ -85,6 +87,7 @@ public final class ReplicaLog {
         }
         readTail();
         times.tryLoad();
+        erasures.load();
     }
 
     private void readTail() {
@@ -134,6 +137,11 @@ public final class ReplicaLog {
         return times;
     }
 
+    /// {@return the erasures of the log}
+    public Erasures erasures() {
+        return erasures;
+    }
+
     /// {@return the repair of damaged entries}
     public Repair repair() {
         return repair;
@@ -146,6 +154,7 @@ public final class ReplicaLog {
         promises.saveLearnedEpoch();
         log.append(entry);
         times.onAppended(entry);
+        erasures.onAppended(entry);
         lastIndex = entry.index();
         lastEpoch = entry.epoch();
         nextSequence += entry.eventCount();
@@ -166,6 +175,7 @@ public final class ReplicaLog {
         }
         long count = lastIndex - index;
         log.truncateAfter(index);
+        erasures.onTruncated(index);
         context.record(
                 new EngineEvent.EntriesDropped(partition, promises.epoch(), index + 1, count));
         lastIndex = index;
@@ -267,7 +277,7 @@ public final class ReplicaLog {
 
     /// {@return the queries for the shard's thread, which outlast an outage of the storage}
     public LogReader reader() {
-        return log.ownerReader();
+        return erasures.ownerReader();
     }
 
     /// {@return the first index of the epoch that an entry belongs to}
@@ -296,7 +306,8 @@ public final class ReplicaLog {
     ///
     /// @return whether the entry was damaged and can be read again
     boolean restore(Entry entry) {
-        if (!log.repair(entry)) {
+        // The other replica may not have the erasure yet.
+        if (!log.repair(erasures.confirmed().apply(entry))) {
             return false;
         }
         awaitSync();
@@ -305,6 +316,7 @@ public final class ReplicaLog {
             confirmProvenConfiguration();
         }
         times.onRepaired(entry);
+        erasures.onRepaired(entry);
         return true;
     }
 
@@ -330,6 +342,8 @@ public final class ReplicaLog {
     /// Makes the replica blank: its log is empty and has a new storage id.
     public void format() {
         log.format();
+        erasures.onFormatted();
+
         LogState state = log.state();
         storageId = state.storageId();
         promises.reset(state.hardState());
@@ -407,6 +421,7 @@ public final class ReplicaLog {
     public void confirm(long index) {
         watermark = new LogPosition(index, epochAt(index));
         confirmedSequence = tail.confirm(index) - 1;
+        erasures.onConfirmed();
         if (memberships.confirm(index)) {
             replicas.reviewOwnMembership();
         }
@@ -422,6 +437,12 @@ public final class ReplicaLog {
             savedWatermark = saved;
             log.confirm(saved);
         }
+        destroyErased();
+    }
+
+    /// Lets the storage destroy the content of confirmed erasures, unless it knows of them.
+    void destroyErased() {
+        erasures.destroyUpTo(savedWatermark.index());
     }
 
     /// {@return the position up to which a read may be served}
@@ -526,7 +547,10 @@ public final class ReplicaLog {
 
     /// {@return whether all confirmed entries can be read, as far as is known}
     public boolean isReadable() {
-        return !isSequenceUnsure && !replicas.isConfigurationDamaged() && isIntact();
+        return !isSequenceUnsure
+                && !replicas.isConfigurationDamaged()
+                && !erasures.awaitRepair()
+                && isIntact();
     }
 
     /// {@return whether the number of events in damaged entries is unknown}

@@ -9,6 +9,7 @@ import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogReader;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,7 +22,7 @@ import java.util.function.BooleanSupplier;
 ///
 /// Events that a trim has deleted do not exist, whether or not their space is free yet, and neither
 /// do the trims themselves (X3). A skipped event has a placeholder with its id, position and time,
-/// but another type and no content (S2).
+/// but another type and no content (S2). So has an erased one, whose metadata says so.
 public final class HiddenEvents {
     /// The type of placeholders. Clients cannot append events whose type begins with `$`.
     public static final String PLACEHOLDER_TYPE = "$skipped";
@@ -30,6 +31,10 @@ public final class HiddenEvents {
     public static final HiddenEvents NONE = new HiddenEvents(Map.of());
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
+
+    private static final ByteBuffer ERASED_METADATA =
+            ByteBuffer.wrap("{\"erased\":true}".getBytes(StandardCharsets.UTF_8))
+                    .asReadOnlyBuffer();
 
     private final Map<StreamKey, Long> firstVersions;
     private final SkippedEvents skipped;
@@ -94,7 +99,8 @@ public final class HiddenEvents {
             BooleanSupplier ifTrimmed) {
         if (isTrimmed(transaction, event)) {
             return ifTrimmed.getAsBoolean();
-        } else if (skipped.isEmpty() || skipped.get(event.sequence()) == null) {
+        } else if (!event.isErased()
+                && (skipped.isEmpty() || skipped.get(event.sequence()) == null)) {
             return reader.test(transaction, event);
         }
         Transaction placeholder = placeholder(transaction, event);
@@ -123,7 +129,7 @@ public final class HiddenEvents {
                                         event.createdMicros(),
                                         0,
                                         List.of(),
-                                        NOTHING,
+                                        event.isErased() ? ERASED_METADATA : NOTHING,
                                         NOTHING)));
         placeholder.assign(event.sequence(), new long[] {event.version()});
         return original.commitTime() == 0

@@ -19,6 +19,7 @@ import io.ridgeline.engine.request.TransactionAttempt;
 import io.ridgeline.engine.request.TransactionStep;
 import io.ridgeline.engine.transaction.KeyLocks;
 import io.ridgeline.engine.transaction.Participant;
+import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.function.Predicate;
 
@@ -34,6 +35,7 @@ public final class Admission {
     private final KeyLocks locks;
     private final Sequencer sequencer;
     private final Participant participant;
+    private final ErasureCheck erasureCheck;
     private final DeferredReplies deferredReplies;
     private final Rounds rounds;
     private final Replication replication;
@@ -67,6 +69,7 @@ public final class Admission {
         this.locks = locks;
         this.sequencer = sequencer;
         this.participant = new Participant(log, host, sequencer, locks);
+        this.erasureCheck = new ErasureCheck(log, sequencer, locks);
         this.deferredReplies = deferredReplies;
         this.rounds = rounds;
         this.replication = replication;
@@ -132,6 +135,9 @@ public final class Admission {
         try {
             locks.load();
             log.times().load();
+            if (Erasure.isIn(request.transaction()) && erasureCheck.decides(request)) {
+                return;
+            }
             TransactionStep step = request.step();
             if (step == null) {
                 sequencer.decide(request, available);

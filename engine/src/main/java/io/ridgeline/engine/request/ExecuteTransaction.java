@@ -4,6 +4,7 @@ import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
 import java.util.ArrayList;
@@ -104,6 +105,9 @@ public final class ExecuteTransaction {
 
     /// {@return the protocol version that a node needs to understand the request}
     public int neededVersion() {
+        if (Erasure.isIn(transaction)) {
+            return Protocol.ERASURES;
+        }
         if (needsTombstones()) {
             return Protocol.TOMBSTONES;
         }

@@ -2,6 +2,7 @@ package io.ridgeline.engine.request;
 
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.storage.Entry;
 import java.util.UUID;
 
@@ -29,9 +30,11 @@ public record TransactionAttempt(
     /// The key of the tag that tells which events belong together.
     public static final String TAG = "$transaction";
 
-    /// {@return whether the entry with [#firstEventId] is the commit record}
+    /// {@return whether the entry with [#firstEventId] is the commit record} If it is erased, its
+    /// id decides (Z5).
     public boolean isCommitRecord(Entry entry) {
-        return entry.transaction().firstEvent().contentHash() == contentHash;
+        Events first = entry.transaction().firstEvent();
+        return first.isErased() || first.contentHash() == contentHash;
     }
 
     /// Writes the fields in their order.

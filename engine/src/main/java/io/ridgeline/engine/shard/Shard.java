@@ -10,6 +10,7 @@ import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.forward.Forwarding;
 import io.ridgeline.engine.forward.RequestExecutor;
 import io.ridgeline.engine.lineage.Lineage;
+import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.FrameHeader;
 import io.ridgeline.engine.message.FrameReader;
 import io.ridgeline.engine.message.Message;
@@ -38,6 +39,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.storage.Condition;
 import io.ridgeline.spi.storage.LogBucket;
+import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -496,6 +498,30 @@ public final class Shard {
     public boolean isMember(PartitionId partition) {
         HostedReplica hosted = replicas.get(partition);
         return hosted != null && hosted.replica.isMember();
+    }
+
+    /// {@return the queries of a replica for other threads, which hide erased content; null if
+    /// there is no replica here}
+    public @Nullable LogReader reader(PartitionId partition) {
+        HostedReplica hosted = replicas.get(partition);
+        return hosted == null ? null : hosted.replica.log().erasures().sharedReader();
+    }
+
+    /// {@return whether a replica here may still have content that the erasures up to an index have
+    /// erased}
+    public boolean hasErasedContent(PartitionId partition, int history, long lastIndex) {
+        HostedReplica hosted = replicas.get(partition);
+        if (hosted == null) {
+            return false;
+        }
+        ReplicaLog log = hosted.replica.log();
+        return log.promises().history() != history || !log.erasures().areDestroyedUpTo(lastIndex);
+    }
+
+    /// {@return whether a log here has a confirmed erasure}
+    public boolean hasErasures() {
+        return replicas.opened().stream()
+                .anyMatch(replica -> replica.log().erasures().confirmed().lastIndex() > 0);
     }
 
     /// {@return the coordinator of a partition without a replica here; null if it is not known}

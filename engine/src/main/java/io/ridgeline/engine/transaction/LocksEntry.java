@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// unlocked by the events of its prepared part.
 ///
 /// Layout: varint count and the indexes as varints, u8 whether a prepare follows, its attempt and
-/// its part.
+/// its part. An erased entry is empty: all locks up to it have ended (Z4).
 ///
 /// @param earlier the indexes of the earlier prepares that are still open, so that the last entry
 ///   of this kind leads to all locks (T11)
@@ -37,6 +37,9 @@ public record LocksEntry(List<Long> earlier, @Nullable Prepare prepare) {
 
     /// {@return the content of a payload}
     public static LocksEntry decode(ByteBuffer payload) {
+        if (!payload.hasRemaining()) {
+            return new LocksEntry(List.of(), null);
+        }
         ByteReader in = new ByteReader(payload);
         List<Long> earlier = new ArrayList<>();
         for (int left = in.count(1); left > 0; left--) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// The partitions of a bucket as the rest of the node sees them. It applies layouts and the shard's
 /// reports to them. Used on the shard's thread, or before the start.
 final class BucketPartitions {
-    private final LogBucket bucket;
+    
     private final Map<PartitionId, Partition> partitions = new HashMap<>();
 
     /// The partitions that have changed in this turn.
@@ -39,9 +39,7 @@ final class BucketPartitions {
     /// The version of the layout for the shard. It rises even if a recovery has lost versions.
     private long layoutVersion;
 
-    BucketPartitions(LogBucket bucket) {
-        this.bucket = bucket;
-    }
+    
 
     /// {@return the partitions by number; the map grows with splits and merges}
     Map<PartitionId, Partition> byId() {
@@ -144,9 +142,10 @@ final class BucketPartitions {
             if (layout != null || partition.isLearner() || !partition.published().readable()) {
                 partition.setLearner(!shard.isMember(partition.id()));
             }
-            if (!partition.isLocal() && !storageFailed) {
-                partition.onOpened(bucket.open(partition.id()).reader());
-            }
+            LogReader reader = partition.isLocal() || storageFailed ? null : shard.reader(partition.id());
+if (reader != null) {
+partition.onOpened(reader);
+}
         }
         partition.notifyListeners();
     }

@@ -115,7 +115,7 @@ public final class ShardLoop implements Ports {
         this.transport = transport;
         this.replicationMemory = replicationMemory;
         this.listener = listener;
-        partitions = new BucketPartitions(bucket);
+        partitions = new BucketPartitions();
         traces = new WriteTraces(listener.tracer(), transport, partitions.byId());
         shard = makeShard.apply(this);
         thread = Threads.unstarted("bucket-" + bucketNumber, this::run);
