@@ -34,7 +34,8 @@ public final class GroupText {
         if (group.hasQuery()) {
             parts.add("a query");
         }
-        return parts.isEmpty() ? "all events" : String.join(", ", parts);
+        return (parts.isEmpty() ? "all events" : String.join(", ", parts))
+                + (group.hasErasureNotices() ? ", erasure notices" : "");
     }
 
     /// {@return the name of a stream, with its partition key if that differs}

@@ -16,6 +16,7 @@ import io.ridgeline.cli.cluster.UpgradeCommand;
 import io.ridgeline.cli.cluster.UserCommand;
 import io.ridgeline.cli.command.CommonOptions;
 import io.ridgeline.cli.events.AppendCommand;
+import io.ridgeline.cli.events.EraseCommand;
 import io.ridgeline.cli.events.EventCommand;
 import io.ridgeline.cli.events.GetCommand;
 import io.ridgeline.cli.events.ReadCommand;
@@ -59,6 +60,7 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
                     SubscribeCommand.class,
                     GroupCommand.class,
                     TrimCommand.class,
+                    EraseCommand.class,
                     RetentionCommand.class,
                     SchemaCommand.class,
                     StatusCommand.class,

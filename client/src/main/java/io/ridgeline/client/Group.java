@@ -81,6 +81,13 @@ public final class Group {
         return this;
     }
 
+    /// Includes the [notices of erasures][RecordedEvent#isErasureNotice] in the selected streams,
+    /// whatever the types and tags. Each follows the events of its stream to the same member.
+    public Group erasureNotices() {
+        filter().setErasureNotices(true);
+        return this;
+    }
+
     /// Selects events that match a query.
     public Group matching(Query query) {
         filter().setQuery(query.toMessage());

@@ -99,6 +99,11 @@ public final class GroupStatus {
         return filter().getTypePattern();
     }
 
+    /// {@return whether it gets the notices of erasures}
+    public boolean hasErasureNotices() {
+        return filter().getErasureNotices();
+    }
+
     /// {@return whether its filter has a query}
     public boolean hasQuery() {
         return filter().hasQuery();

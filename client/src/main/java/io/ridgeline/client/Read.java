@@ -161,6 +161,19 @@ public final class Read {
         return this;
     }
 
+    /// Includes the [notices of erasures][RecordedEvent#isErasureNotice] in the selected streams,
+    /// whatever the types and tags.
+    ///
+    /// @throws IllegalStateException if the source is a single stream
+    public Read erasureNotices() {
+        if (source instanceof Source.OneStream) {
+            throw new IllegalStateException(
+                    "the notices of a stream are not in that stream; use its partition key, or all events");
+        }
+        filter.setErasureNotices(true);
+        return this;
+    }
+
     /// Returns only the events that match a query. Except in a single stream, the server uses an
     /// index for it.
     public Read matching(Query query) {

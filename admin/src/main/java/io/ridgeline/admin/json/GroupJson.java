@@ -60,7 +60,8 @@ public final class GroupJson {
         } else if (group.source() instanceof Source.OneKey one) {
             json.put("partitionKey", one.partitionKey());
         }
-        return json.put("prefixes", group.streamPrefixes())
+        return json.put("erasureNotices", group.hasErasureNotices())
+                .put("prefixes", group.streamPrefixes())
                 .put("types", group.types())
                 .put(
                         "tags",

@@ -53,8 +53,8 @@ public final class ServerSyntax {
                     "user",
                     """
                     --role R,…       reader, writer (also reads), trimmer (also writes, and deletes
-                                     events), operator or admin; without a role, the user sees only the
-                                     status and the metrics of nodes
+                                     events), eraser, operator or admin; without a role, the user sees only
+                                     the status and the metrics of nodes
                     --streams P,…    limits the user to streams that begin with one of these prefixes
                     --config FILE    configuration file (conf/ridgeline.properties), which can name the
                                      file with the users (ridgeline.auth.users)

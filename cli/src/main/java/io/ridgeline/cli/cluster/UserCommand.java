@@ -106,7 +106,7 @@ public final class UserCommand {
                 paramLabel = "ROLE",
                 split = ",",
                 description =
-                        "reader, writer (also reads), trimmer (also writes, and deletes events), operator or admin. Without a role, the user sees only the status and the metrics of nodes.")
+                        "reader, writer (also reads), trimmer (also writes, and deletes events), eraser, operator or admin. Without a role, the user sees only the status and the metrics of nodes.")
         List<String> roles = new ArrayList<>();
 
         @Option(

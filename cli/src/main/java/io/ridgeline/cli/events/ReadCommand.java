@@ -109,6 +109,9 @@ public final class ReadCommand extends ClientCommand {
                                                 Set.copyOf(source.types),
                                                 Set.copyOf(source.tags)))));
             }
+            if (source.readsErasureNotices()) {
+                read.erasureNotices();
+            }
             if (earliest != null) {
                 read.since(earliest);
             }

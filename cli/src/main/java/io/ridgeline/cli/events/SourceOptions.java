@@ -48,6 +48,25 @@ public final class SourceOptions {
             description = "Only events with this tag; can be repeated to require several.")
     List<Tag> tags = List.of();
 
+    @Option(
+            names = "--erasure-notices",
+            description = "Also the notices of erasures, as events of type $erasure.")
+    boolean erasureNotices;
+
+    /// {@return whether the notices of erasures are wanted}
+    public boolean wantsErasureNotices() {
+        return erasureNotices;
+    }
+
+    /// {@return the same for a read or subscription, which cannot get them from a single stream}
+    boolean readsErasureNotices() {
+        if (erasureNotices && stream != null) {
+            throw wrong(
+                    "the notices of a stream are not in that stream; use --erasure-notices with --partition-key alone, or with --all");
+        }
+        return erasureNotices;
+    }
+
     /// {@return whether an option names a source}
     public boolean hasSource() {
         return all || stream != null || partitionKey != null || partition != null;

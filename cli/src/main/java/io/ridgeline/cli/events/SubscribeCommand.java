@@ -140,6 +140,9 @@ public final class SubscribeCommand extends ClientCommand {
             }
             source.types.forEach(builder::type);
             source.tags.forEach(tag -> builder.tag(tag.key(), tag.value()));
+            if (source.readsErasureNotices()) {
+                builder.erasureNotices();
+            }
             follow(builder, new Printing(terminal, file));
         } catch (ExecutionException | CompletionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;

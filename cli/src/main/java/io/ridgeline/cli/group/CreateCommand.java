@@ -183,6 +183,9 @@ final class CreateCommand extends GroupSubcommand {
         }
         settings.add(group -> source.types().forEach(group::type));
         settings.add(group -> source.tags().forEach(tag -> group.tag(tag.key(), tag.value())));
+        if (source.wantsErasureNotices()) {
+            settings.add(Group::erasureNotices);
+        }
     }
 
     private void addRetries(List<Consumer<Group>> settings) {

@@ -18,6 +18,11 @@ public final class MetadataStreams {
                 && name.charAt(PREFIX.length()) != '$';
     }
 
+    /// {@return the stream with the metadata of a stream}
+    public static String of(String subject) {
+        return PREFIX + subject;
+    }
+
     /// {@return the stream that a metadata stream describes; any other name as it is}
     public static String subjectOf(String name) {
         return isMetadata(name) ? name.substring(PREFIX.length()) : name;

@@ -73,6 +73,14 @@ public final class AccessRefusals {
                 Map.of("user", user));
     }
 
+    /// {@return the error for an erasure that could reach any stream}
+    public static Refusal erasureBeyondStreams(String user) {
+        return Refusal.of(
+                ErrorCode.PERMISSION_DENIED,
+                "user %s is limited to some streams, and may erase only by stream".formatted(user),
+                Map.of("user", user));
+    }
+
     /// {@return the error for tags under a partition key of others}
     public static Refusal forbiddenTags(String user, String partitionKey) {
         return Refusal.of(

@@ -213,6 +213,29 @@ public final class CallAccess {
         }
     }
 
+    /// Checks that an eraser is not limited to some streams.
+    ///
+    /// @throws RefusedException if it is
+    public void requireEraserOfAllStreams() {
+        if (user.isLimited()) {
+            throw new RefusedException(deny(AccessRefusals.erasureBeyondStreams(user.name())));
+        }
+    }
+
+    /// Checks that the user may see the receipts of erasures.
+    ///
+    /// @throws RefusedException if not
+    public void requireEraserOrOperator() {
+        if (!user.has(Permission.ERASE) && !user.has(Permission.OPERATE)) {
+            throw new RefusedException(
+                    deny(
+                            AccessRefusals.missingRole(
+                                    user.name(),
+                                    "GetErasureReceipt",
+                                    Role.ERASER + " or " + Role.OPERATOR)));
+        }
+    }
+
     private Refusal refuseTrim() {
         return deny(
                 AccessRefusals.missingRole(

@@ -18,4 +18,9 @@ public final class InternalStreams {
     public static boolean contains(String stream) {
         return stream.equals(SCHEMAS) || stream.equals(GROUPS) || stream.equals(RETENTION);
     }
+
+    /// {@return whether lists of streams and exports leave a stream out}
+    public static boolean isUnlisted(String stream) {
+        return contains(stream) || NoticeStreams.contains(stream);
+    }
 }

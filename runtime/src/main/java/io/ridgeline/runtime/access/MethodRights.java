@@ -3,6 +3,7 @@ package io.ridgeline.runtime.access;
 import io.grpc.MethodDescriptor;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
+import io.ridgeline.api.v1.ErasureGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.RetentionGrpc;
 import io.ridgeline.api.v1.SchemaRegistryGrpc;
@@ -28,6 +29,7 @@ final class MethodRights {
                     AdminGrpc.getGetStatusMethod(),
                     SchemaRegistryGrpc.getListSchemasMethod(),
                     RetentionGrpc.getListRetentionRulesMethod(),
+                    ErasureGrpc.getGetErasureReceiptMethod(),
                     ConsumerGroupsGrpc.getCreateGroupMethod(),
                     ConsumerGroupsGrpc.getListGroupsMethod(),
                     ConsumerGroupsGrpc.getGetGroupMethod(),
@@ -54,6 +56,7 @@ final class MethodRights {
                                     ? Permission.READ
                                     : Permission.OPERATE;
                     case RetentionGrpc.SERVICE_NAME -> Permission.TRIM;
+                    case ErasureGrpc.SERVICE_NAME -> Permission.ERASE;
                     default -> Permission.MANAGE_USERS;
                 });
     }

@@ -9,6 +9,8 @@ public enum Permission {
     WRITE,
     /// Trim streams.
     TRIM,
+    /// Erase events.
+    ERASE,
     /// Change the state of nodes and partitions.
     OPERATE,
     /// Add and remove users.

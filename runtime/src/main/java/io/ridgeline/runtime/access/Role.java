@@ -12,6 +12,8 @@ public enum Role {
     WRITER,
     /// A writer that may also delete events, by trimming streams.
     TRIMMER,
+    /// Erases events, without access to their content.
+    ERASER,
     /// Operates the cluster, without access to events.
     OPERATOR,
     /// May do everything, with all streams.
@@ -22,6 +24,7 @@ public enum Role {
             case READER -> permission == Permission.READ;
             case WRITER -> permission == Permission.READ || permission == Permission.WRITE;
             case TRIMMER -> permission == Permission.TRIM || WRITER.has(permission);
+            case ERASER -> permission == Permission.ERASE;
             case OPERATOR -> permission == Permission.OPERATE;
             case ADMIN -> true;
         };

@@ -37,7 +37,7 @@ public record User(String name, Set<Role> roles, List<String> streamPrefixes) {
                                     new IllegalArgumentException(
                                             "unknown role \""
                                                     + role
-                                                    + "\"; expected reader, writer, trimmer, operator or admin")));
+                                                    + "\"; expected reader, writer, trimmer, eraser, operator or admin")));
         }
         if (streams == null) {
             return new User(name, known, List.of());
@@ -81,6 +81,7 @@ public record User(String name, Set<Role> roles, List<String> streamPrefixes) {
 
     /// {@return whether the user's rights extend to a stream}
     boolean mayAccess(String stream) {
-        return StreamPrefixes.match(streamPrefixes, MetadataStreams.subjectOf(stream));
+        return StreamPrefixes.match(
+                streamPrefixes, MetadataStreams.subjectOf(NoticeStreams.subjectOf(stream)));
     }
 }

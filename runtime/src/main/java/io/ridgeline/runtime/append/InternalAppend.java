@@ -76,12 +76,9 @@ public final class InternalAppend {
                 unknown);
     }
 
-    private static boolean execute(
-            NodeContext context,
-            Partition partition,
-            Transaction transaction,
-            List<AppendCondition> conditions,
-            Refusal unknown) {
+    /// {@return the result of a write, which comes within some seconds}
+    public static CompletableFuture<AppendResult> submit(
+            Partition partition, Transaction transaction, List<AppendCondition> conditions) {
         CompletableFuture<AppendResult> answer = new CompletableFuture<>();
         ExecuteTransaction request =
                 new ExecuteTransaction(
@@ -97,8 +94,16 @@ public final class InternalAppend {
         AppendResult stalled =
                 new AppendResult.Indeterminate(
                         partition.id(), AppendResult.Indeterminate.Cause.TIMEOUT);
-        AppendResult result =
-                answer.completeOnTimeout(stalled, 2 * TIMEOUT_NANOS, TimeUnit.NANOSECONDS).join();
+        return answer.completeOnTimeout(stalled, 2 * TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
+    }
+
+    private static boolean execute(
+            NodeContext context,
+            Partition partition,
+            Transaction transaction,
+            List<AppendCondition> conditions,
+            Refusal unknown) {
+        AppendResult result = submit(partition, transaction, conditions).join();
         if (result instanceof AppendResult.Appended
                 || result instanceof AppendResult.VersionConflict) {
             return result instanceof AppendResult.Appended;

@@ -11,6 +11,7 @@ import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.codec.MalformedDataException;
+import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -81,17 +82,20 @@ public final class RestoreParser {
             Transaction transaction;
             try {
                 transaction = Transaction.parse(payload.asReadOnlyByteBuffer());
-                if (transaction.isTrim()) {
+                if (Erasure.isIn(transaction)) {
+                    Erasure _ = Erasure.of(transaction);
+                } else if (transaction.isTrim()) {
                     Trim _ = Trim.of(transaction);
                 }
             } catch (MalformedDataException e) {
                 throw RefusedException.invalid(
                         "payloads", "is not a transaction: " + e.getMessage());
             }
-            // The placeholders of lost events have keys that were never routed.
+            // Erasures and the placeholders of lost events have keys that were never routed.
             require(
                     partitions.allOfSlot(Slots.slotOf(transaction.partitionKey())).stream()
                                     .anyMatch(owner -> owner.id().value() == request.getPartition())
+                            || Erasure.isIn(transaction)
                             || transaction.types().contains(Condition.GIVEN_UP_TYPE),
                     "payloads",
                     "a key belongs to another partition; set ridgeline.partitions as in the original cluster");

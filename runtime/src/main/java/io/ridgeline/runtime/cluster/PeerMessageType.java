@@ -28,7 +28,9 @@ public enum PeerMessageType {
     /// The report of a member of a consumer group.
     GROUP_REPORT(0x48),
     /// The leader's answer to such reports.
-    GROUP_DIRECTIVE(0x49);
+    GROUP_DIRECTIVE(0x49),
+    /// A request for a node's progress with erasures, or its answer.
+    ERASURES(0x45);
 
     private static final @Nullable PeerMessageType[] BY_BYTE = new PeerMessageType[256];
 

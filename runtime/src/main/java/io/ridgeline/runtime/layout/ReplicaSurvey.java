@@ -32,7 +32,10 @@ public final class ReplicaSurvey {
     private final NodeId self;
     private final List<ShardLoop> loops;
     private final EntrySizes sizes;
-    private final PeerRequests<List<ReplicaReport>> requests;
+    private final PeerRequests<Answer> requests;
+
+    /// @param hasRemains whether the node has no replicas, but is still destroying its removed logs
+    private record Answer(List<ReplicaReport> reports, boolean hasRemains) {}
 
     /// Begins to answer other nodes.
     public ReplicaSurvey(NodeContext context, List<ShardLoop> loops, PartitionTable partitions) {
@@ -48,39 +51,59 @@ public final class ReplicaSurvey {
                         ReplicaSurvey::decode);
     }
 
-    /// A request is empty, and an answer is a varint number of reports and the reports. Older
-    /// releases do not know refusals of this type.
+    /// A request is empty, and an answer is a varint number of reports, the reports, and a flag.
+    /// Older releases know neither the flag nor refusals of this type.
     private boolean answer(ByteWriter out) {
         Optional<List<PartitionStatus>> local = localStatus();
         local.ifPresent(replicas -> {
             out.varint(replicas.size());
             replicas.forEach(replica -> report(replica).encode(out));
+            out.u8(replicas.isEmpty() && hasRemains() ? 1 : 0);
         });
         return local.isPresent();
     }
 
-    private static List<ReplicaReport> decode(NodeId from, ByteReader in) {
+    /// Later erasures cannot reach a node that has left, so it must keep nothing.
+    private boolean hasRemains() {
+        List<CompletableFuture<Boolean>> done =
+                loops.stream()
+                        .filter(ShardLoop::canErase)
+                        .map(loop ->
+                                loop.eraseRemoved()
+                                        .completeOnTimeout(
+                                                false,
+                                                TIMEOUT.toMillis() / 2,
+                                                TimeUnit.MILLISECONDS))
+                        .toList();
+        return !done.stream().allMatch(CompletableFuture::join);
+    }
+
+    private static Answer decode(NodeId from, ByteReader in) {
         List<ReplicaReport> reports = new ArrayList<>();
         for (int left = in.count(1); left > 0; left--) {
             reports.add(ReplicaReport.decode(from, in));
         }
-        return reports;
+        return new Answer(reports, in.remaining() > 0 && in.flag());
     }
 
     /// Asks some nodes, and blocks until all have answered, at most for two seconds.
     SurveyResult ask(Set<NodeId> nodes) {
-        SortedMap<NodeId, CompletableFuture<List<ReplicaReport>>> answers = new TreeMap<>();
+        SortedMap<NodeId, CompletableFuture<Answer>> answers = new TreeMap<>();
         nodes.forEach(node -> answers.put(node, requests.ask(node, TIMEOUT, _ -> {})));
         List<ReplicaReport> reports = new ArrayList<>();
         Set<NodeId> late = new TreeSet<>();
+        Set<NodeId> cleaning = new TreeSet<>();
         answers.forEach((node, answer) -> {
             try {
-                reports.addAll(answer.join());
+                reports.addAll(answer.join().reports());
+                if (answer.join().hasRemains()) {
+                    cleaning.add(node);
+                }
             } catch (CompletionException _) {
                 late.add(node);
             }
         });
-        return new SurveyResult(nodes, late, reports);
+        return new SurveyResult(nodes, late, cleaning, reports);
     }
 
     /// {@return the replicas on this node that are not stopped; empty if a bucket does not respond}

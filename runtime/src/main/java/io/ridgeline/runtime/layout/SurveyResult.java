@@ -22,11 +22,18 @@ import java.util.stream.Stream;
 final class SurveyResult {
     private final Set<NodeId> asked;
     private final Set<NodeId> late;
+    private final Set<NodeId> cleaning;
     private final Map<PartitionId, List<ReplicaReport>> reports;
 
     /// @param asked the nodes that are connected
     /// @param late those of them that did not answer in time
-    SurveyResult(Set<NodeId> asked, Set<NodeId> late, List<ReplicaReport> reports) {
+    /// @param cleaning those without replicas that are still destroying their removed logs
+    SurveyResult(
+            Set<NodeId> asked,
+            Set<NodeId> late,
+            Set<NodeId> cleaning,
+            List<ReplicaReport> reports) {
+        this.cleaning = cleaning;
         this.asked = asked;
         this.late = late;
         this.reports = reports.stream().collect(Collectors.groupingBy(ReplicaReport::partition));
@@ -145,7 +152,8 @@ final class SurveyResult {
                 isKnown = false;
             }
         }
-        return message.setSettled(isKnown && message.getRemainingMovesCount() == 0)
+        return message.setSettled(
+                        isKnown && cleaning.isEmpty() && message.getRemainingMovesCount() == 0)
                 .setRemainingMillis(copyMillis(message.getRemainingMovesList(), copyRate))
                 .build();
     }

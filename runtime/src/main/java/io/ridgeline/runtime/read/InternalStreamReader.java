@@ -17,8 +17,6 @@ import io.ridgeline.spi.storage.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /// Reads a stream in a replica on this node, for the node itself. All methods block. One instance
 /// sees the events up to one position.
@@ -40,23 +38,13 @@ public final class InternalStreamReader {
             ReadService reads, StreamKey stream, Duration timeout) {
         KeyPartitions partitions = reads.partitions().localPartitionsOfKey(stream.partitionKey());
         Partition partition = partitions.owner();
-        CompletableFuture<ReadIndex> answer = new CompletableFuture<>();
-        reads.readIndexes()
-                .request(
-                        partition,
-                        new ReadIndexRequest.Level.Linearizable(),
-                        System.nanoTime() + timeout.toNanos(),
-                        answer::complete);
-        // The engine answers by the deadline, unless its disk is stalled.
-        ReadIndex stalled = new ReadIndex.Refused(ReadRefusals.unreadable(partition.id()));
-        return switch (answer.completeOnTimeout(
-                        stalled, 2 * timeout.toNanos(), TimeUnit.NANOSECONDS)
-                .join()) {
-            case ReadIndex.UpTo end when end.end() != null ->
-                    throw new RefusedException(ReadRefusals.awaitingChildren(partition.id()));
-            case ReadIndex.UpTo end -> new InternalStreamReader(partitions, stream, end);
-            case ReadIndex.Refused refused -> throw new RefusedException(refused.refusal());
-        };
+        ReadIndex.UpTo end =
+                reads.readIndexes()
+                        .await(partition, new ReadIndexRequest.Level.Linearizable(), timeout);
+        if (end.end() != null) {
+            throw new RefusedException(ReadRefusals.awaitingChildren(partition.id()));
+        }
+        return new InternalStreamReader(partitions, stream, end);
     }
 
     /// {@return a reader of the events that this node knows to be confirmed}

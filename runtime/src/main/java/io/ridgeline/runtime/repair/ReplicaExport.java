@@ -75,7 +75,7 @@ final class ReplicaExport {
                     Events events = transaction.events();
                     while (out.length() < PAGE_BYTES && events.next()) {
                         if (events.sequence() >= next
-                                && !InternalStreams.contains(events.stream())) {
+                                && !InternalStreams.isUnlisted(events.stream())) {
                             trimmed.show(transaction, events, writer, () -> true);
                         }
                     }

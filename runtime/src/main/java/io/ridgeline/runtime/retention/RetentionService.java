@@ -1,7 +1,6 @@
 package io.ridgeline.runtime.retention;
 
 import io.grpc.Channel;
-import io.grpc.Context;
 import io.grpc.Deadline;
 import io.ridgeline.api.v1.ListRetentionRulesRequest;
 import io.ridgeline.api.v1.ListRetentionRulesResponse;
@@ -12,6 +11,7 @@ import io.ridgeline.api.v1.RetentionRuleStatus;
 import io.ridgeline.api.v1.SetRetentionRuleRequest;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.BlockingCalls;
+import io.ridgeline.runtime.call.CallDeadlines;
 import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.NodeContext;
@@ -19,11 +19,11 @@ import io.ridgeline.runtime.read.InternalStreamReader;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class RetentionService {
     private static final Logger LOG = Logger.getLogger(RetentionService.class);
 
-    private static final long PREVIEW_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration PREVIEW_TIME_MAX = Duration.ofSeconds(5);
 
     private final NodeContext context;
     private final ReadService reads;
@@ -133,7 +133,7 @@ public final class RetentionService {
         }
         RuleSet.requireValid(rule);
         requireAccess(rule, caller);
-        Deadline previewEnd = request.getDryRun() ? previewEnd() : null;
+        Deadline previewEnd = request.getDryRun() ? CallDeadlines.halfway(PREVIEW_TIME_MAX) : null;
         return calls.run(() -> {
             // Nodes of earlier releases would show the rules to readers, and cannot read in order
             // either.
@@ -151,25 +151,13 @@ public final class RetentionService {
                         .setWholeName(request.getWholeName())
                         .build();
         requireAccess(like, caller);
-        Deadline previewEnd = request.getDryRun() ? previewEnd() : null;
+        Deadline previewEnd = request.getDryRun() ? CallDeadlines.halfway(PREVIEW_TIME_MAX) : null;
         return calls.run(() -> change(like, rules -> rules.without(like), previewEnd, caller));
     }
 
     /// A user's prefix that covers a name covers all its continuations, too.
     private static void requireAccess(RetentionRule rule, CallAccess caller) {
         caller.requireStream(rule.getPrefix());
-    }
-
-    /// {@return the time at which a dry run must stop counting, so that its answer arrives in time}
-    private static Deadline previewEnd() {
-        Deadline ofCall = Context.current().getDeadline();
-        return Deadline.after(
-                Math.min(
-                        PREVIEW_NANOS_MAX,
-                        ofCall == null
-                                ? Long.MAX_VALUE
-                                : ofCall.timeRemaining(TimeUnit.NANOSECONDS) / 2),
-                TimeUnit.NANOSECONDS);
     }
 
     /// @param like has the streams of the rule that is changed

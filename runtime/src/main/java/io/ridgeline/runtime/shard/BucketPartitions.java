@@ -9,7 +9,7 @@ import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
-import io.ridgeline.spi.storage.LogBucket;
+import io.ridgeline.spi.storage.LogReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// The partitions of a bucket as the rest of the node sees them. It applies layouts and the shard's
 /// reports to them. Used on the shard's thread, or before the start.
 final class BucketPartitions {
-    
+
     private final Map<PartitionId, Partition> partitions = new HashMap<>();
 
     /// The partitions that have changed in this turn.
@@ -38,8 +38,6 @@ final class BucketPartitions {
 
     /// The version of the layout for the shard. It rises even if a recovery has lost versions.
     private long layoutVersion;
-
-    
 
     /// {@return the partitions by number; the map grows with splits and merges}
     Map<PartitionId, Partition> byId() {
@@ -142,10 +140,11 @@ final class BucketPartitions {
             if (layout != null || partition.isLearner() || !partition.published().readable()) {
                 partition.setLearner(!shard.isMember(partition.id()));
             }
-            LogReader reader = partition.isLocal() || storageFailed ? null : shard.reader(partition.id());
-if (reader != null) {
-partition.onOpened(reader);
-}
+            LogReader reader =
+                    partition.isLocal() || storageFailed ? null : shard.reader(partition.id());
+            if (reader != null) {
+                partition.onOpened(reader);
+            }
         }
         partition.notifyListeners();
     }

@@ -281,6 +281,23 @@ public final class ShardLoop implements Ports {
         return locks;
     }
 
+    /// {@return whether the storage can destroy erased content}
+    public boolean canErase() {
+        return bucket.canErase();
+    }
+
+    /// Has the storage destroy what is left of removed logs, and continue with erasures.
+    ///
+    /// @return whether nothing is left of such logs; completes like [#status]
+    public CompletableFuture<Boolean> eraseRemoved() {
+        CompletableFuture<Boolean> isDone = new CompletableFuture<>();
+        submit((_, _) -> {
+            maintenanceDue = !storageFailed;
+            isDone.complete(!storageFailed && bucket.eraseRemoved());
+        });
+        return isDone;
+    }
+
     /// {@return the number of the bucket}
     public int bucketNumber() {
         return bucketNumber;

@@ -37,7 +37,7 @@ class SurveyResultTest {
 
     private static Layout progress(ReplicaReport... reports) {
         Set<NodeId> asked = Stream.of(reports).map(ReplicaReport::node).collect(Collectors.toSet());
-        return new SurveyResult(asked, Set.of(), List.of(reports))
+        return new SurveyResult(asked, Set.of(), Set.of(), List.of(reports))
                 .describe(LAYOUT, TestLayouts.record(3, 1, 2, _ -> ""), 100);
     }
 

@@ -7,6 +7,7 @@ import io.ridgeline.engine.group.dispatch.EventFeed;
 import io.ridgeline.engine.order.LogMerge;
 import io.ridgeline.engine.order.OrdinalSearch;
 import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.call.ReadFailures;
 import io.ridgeline.runtime.call.ThreadLocalOutput;
 import io.ridgeline.runtime.read.ReadService;
@@ -194,14 +195,18 @@ public final class GroupFeed implements EventFeed {
                             : current.createdMicros();
             boolean goesOn =
                     Objects.requireNonNull(sink)
-                            .accept(
-                                    stored.streams().get(current.streamPlace()),
-                                    current.version(),
-                                    ordinal,
-                                    this);
+                            .accept(streamOf(stored, current), current.version(), ordinal, this);
             transaction = null;
             event = null;
             return goesOn;
+        }
+
+        /// A notice follows the events of its subject to the same member.
+        private static StreamKey streamOf(Transaction stored, Events current) {
+            StreamKey stream = stored.streams().get(current.streamPlace());
+            return NoticeStreams.contains(stream.stream())
+                    ? new StreamKey(stream.partitionKey(), NoticeStreams.subjectOf(stream.stream()))
+                    : stream;
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.ridgeline.api.v1.GroupMode;
 import io.ridgeline.api.v1.RetryPolicy;
 import io.ridgeline.api.v1.Tag;
 import io.ridgeline.engine.group.GroupSettings;
+import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.access.StreamPrefixes;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -139,12 +140,17 @@ public final class GroupSelection {
         return !type.startsWith("$");
     }
 
+    private boolean wantsNotices() {
+        return definition.getFilter().getErasureNotices();
+    }
+
     boolean matches(Transaction transaction, Events event) {
         return (definition.getPartitionKey().isEmpty()
                         || definition.getPartitionKey().equals(transaction.partitionKey()))
                 && (definition.getStream().isEmpty()
-                        || definition.getStream().equals(event.stream()))
-                && isOfClient(event.type())
+                        || definition.getStream().equals(NoticeStreams.subjectOf(event.stream())))
+                && (isOfClient(event.type())
+                        || (wantsNotices() && NoticeStreams.contains(event.stream())))
                 && filter.matches(event);
     }
 
@@ -193,6 +199,8 @@ public final class GroupSelection {
                     "created from "
                             + Instant.EPOCH.plus(given.getCreatedFromMicros(), ChronoUnit.MICROS));
         }
-        return String.join(", ", parts) + (parts.size() == 1 ? ", all events" : "");
+        return String.join(", ", parts)
+                + (parts.size() == 1 ? ", all events" : "")
+                + (wantsNotices() ? ", erasure notices" : "");
     }
 }

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.group.feed;
 
 import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.position.LocalPartitions;
@@ -204,7 +205,13 @@ public final class NewEventWatcher {
     }
 
     private void match(Transaction transaction) {
-        if (!GroupSelection.isOfClient(transaction.types().getFirst())) {
+        if (transaction.types().getFirst().equals(NoticeStreams.TYPE)) {
+            // Too rare for the index.
+            watches.stream()
+                    .filter(watch -> watch.selection.matches(transaction, transaction.firstEvent()))
+                    .forEach(due::add);
+            return;
+        } else if (!GroupSelection.isOfClient(transaction.types().getFirst())) {
             return;
         }
         hasClientEvents = true;

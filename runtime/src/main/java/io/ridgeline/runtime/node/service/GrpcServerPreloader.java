@@ -4,6 +4,7 @@ import io.quarkus.arc.Arc;
 import io.quarkus.runtime.annotations.Recorder;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
+import io.ridgeline.api.v1.ErasureGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.RetentionGrpc;
 import io.ridgeline.api.v1.SchemaRegistryGrpc;
@@ -22,5 +23,6 @@ public class GrpcServerPreloader {
         UsersGrpc.getServiceDescriptor();
         ConsumerGroupsGrpc.getServiceDescriptor();
         RetentionGrpc.getServiceDescriptor();
+        ErasureGrpc.getServiceDescriptor();
     }
 }

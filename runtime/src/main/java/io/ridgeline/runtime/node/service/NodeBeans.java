@@ -13,6 +13,7 @@ import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.Caller;
 import io.ridgeline.runtime.access.audit.AuditLog;
 import io.ridgeline.runtime.config.NodeConfiguration;
+import io.ridgeline.runtime.erasure.ErasureService;
 import io.ridgeline.runtime.local.LocalApi;
 import io.ridgeline.runtime.memory.MemoryBudget;
 import io.ridgeline.runtime.monitoring.Diagnostics;
@@ -141,6 +142,16 @@ final class NodeBeans {
                 () -> local.channel(Caller.NODE));
     }
 
+    @Produces
+    @Singleton
+    ErasureService erasures(Node node) {
+        return new ErasureService(
+                node.features().context(),
+                node.features().reads(),
+                node::running,
+                node.configuration().values().storage().type());
+    }
+
     void close(@Disposes LocalApi local) {
         local.close();
     }
@@ -151,7 +162,8 @@ final class NodeBeans {
             NodeMonitor monitor,
             Diagnostics diagnostics,
             AccessControl access,
-            RetentionService retention) {
+            RetentionService retention,
+            ErasureService erasures) {
         diagnostics.start();
         node.configuration().warnings().forEach(LOG::warn);
 
@@ -159,6 +171,7 @@ final class NodeBeans {
         node.start();
         monitor.start();
         retention.start();
+        erasures.start();
         // Uses another thread, since that of the transport may report the failure.
         node.onFailure(failure -> Threads.start("shutdown", () -> shutDown(node, failure)));
     }

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.read.cursor;
 
 import io.ridgeline.api.v1.Filter;
+import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.access.StreamPrefixes;
 import io.ridgeline.runtime.wire.QueryParser;
 import io.ridgeline.spi.event.Events;
@@ -24,12 +25,14 @@ public final class EventFilter {
     private final Set<Tag> tags;
     private final Query query;
     private final long createdFromMicros;
+    private final boolean wantsNotices;
     private final @Nullable Predicate<String> streamPattern;
     private final @Nullable Predicate<String> typePattern;
 
     private EventFilter(Filter filter) {
         streamPrefixes = List.copyOf(filter.getStreamPrefixesList());
         query = QueryParser.parse(filter);
+        wantsNotices = filter.getErasureNotices();
         streamPattern = pattern("filter.stream_pattern", filter.getStreamPattern());
         typePattern = pattern("filter.type_pattern", filter.getTypePattern());
         createdFromMicros =
@@ -69,7 +72,16 @@ public final class EventFilter {
                                         Stream.concat(item.tags().stream(), commonTags.stream())
                                                 .toList()))
                         .toList();
-        return new Selection(streamPrefixes, new Query(items));
+        if (!wantsNotices) {
+            return new Selection(streamPrefixes, new Query(items));
+        }
+        Query.Item notices = new Query.Item(List.of(NoticeStreams.TYPE), List.of());
+        return new Selection(
+                Stream.concat(
+                                streamPrefixes.stream(),
+                                streamPrefixes.stream().map(NoticeStreams::of))
+                        .toList(),
+                new Query(Stream.concat(items.stream(), Stream.of(notices)).toList()));
     }
 
     /// {@return whether the filter asks for a type by its name}
@@ -77,8 +89,19 @@ public final class EventFilter {
         return types.contains(type);
     }
 
+    /// {@return whether an event is the notice of an erasure, and the filter does not ask for
+    /// those}
+    boolean hides(Events event) {
+        return !wantsNotices && NoticeStreams.contains(event.stream());
+    }
+
     /// {@return whether an event satisfies all criteria}
     public boolean matches(Events event) {
+        if (wantsNotices && NoticeStreams.contains(event.stream())) {
+            String subject = NoticeStreams.subjectOf(event.stream());
+            return StreamPrefixes.match(streamPrefixes, subject)
+                    && (streamPattern == null || streamPattern.test(subject));
+        }
         return StreamPrefixes.match(streamPrefixes, event)
                 && event.createdMicros() >= createdFromMicros
                 && query.matches(event)

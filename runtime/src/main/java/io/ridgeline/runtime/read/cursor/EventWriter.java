@@ -30,7 +30,7 @@ public final class EventWriter {
             EventFilter filter,
             Transaction transaction,
             Events event) {
-        if (!access.canSee(event)) {
+        if (!access.canSee(event) || filter.hides(event)) {
             afterGap = true;
             return false;
         }

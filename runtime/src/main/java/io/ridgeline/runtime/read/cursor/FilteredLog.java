@@ -4,9 +4,11 @@ import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.state.SkippedEvent;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.storage.Condition;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Selection;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,7 @@ final class FilteredLog {
     private final Selection selection;
     private final boolean wantsSkipped;
     private final boolean wantsGivenUp;
+
     private final FewStreams fewStreams;
 
     private FilteredLog(
@@ -54,7 +57,8 @@ final class FilteredLog {
                         : Math.min(sequence, end.lastSequence()) + 1;
         // The placeholders for lost events can be newer than the index of their entries.
         if (eventsLeft <= SCANNED_EVENTS_MAX
-                || (wantsGivenUp && partition.published().history() > 0)) {
+                || (wantsGivenUp && partition.published().history() > 0)
+                || (wantsSkipped && hasErasures(end))) {
             return partition.reader().transactions(sequence, direction, end.index(), bytesMax);
         }
         List<Entry> found =
@@ -71,6 +75,13 @@ final class FilteredLog {
                                                 bytesMax));
 
         return wantsSkipped ? withSkipped(found, sequence, end) : found;
+    }
+
+    /// No index finds the placeholders of erased events.
+    private boolean hasErasures(ReadIndex.UpTo end) {
+        LogReader reader = partition.reader();
+        return reader.mayHaveTrims()
+                && !reader.stream(Erasure.STREAM, 0, Direction.FORWARD, end.index(), 1).isEmpty();
     }
 
     /// A skipped event is indexed by its own type, not by that of its placeholder. So a page that

@@ -197,7 +197,7 @@ final class NameListing {
         while (end > 0 && !owners.contains(ofKey.get(end - 1))) {
             end--;
         }
-        if (end > 0 && !InternalStreams.contains(stream.stream())) {
+        if (end > 0 && !InternalStreams.isUnlisted(stream.stream())) {
             page.add(new KeyPartitions(ofKey.subList(0, end)), stream);
         }
     }

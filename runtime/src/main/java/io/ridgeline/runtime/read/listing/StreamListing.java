@@ -4,6 +4,7 @@ import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.access.InternalStreams;
 import io.ridgeline.runtime.read.position.KeyPartitions;
 import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.Addresses;
@@ -222,6 +223,7 @@ public final class StreamListing {
                             && !transaction.isTrim()
                             && event.sequence() >= next
                             && event.stream().startsWith(request.getPrefix())
+                            && !InternalStreams.isUnlisted(event.stream())
                             && access.canSee(event)) {
                         List<Partition> ofKey =
                                 partitions.allOfSlot(Slots.slotOf(transaction.partitionKey()));

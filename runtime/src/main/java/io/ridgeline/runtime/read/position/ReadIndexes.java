@@ -8,6 +8,7 @@ import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.remote.Guards;
 import io.ridgeline.runtime.remote.NoAnswerException;
 import io.ridgeline.runtime.remote.RemoteNodes;
@@ -114,6 +115,22 @@ public final class ReadIndexes {
         } else {
             reply.accept(fetched);
         }
+    }
+
+    /// {@return the read index of a partition} Blocks.
+    ///
+    /// @throws RefusedException if it is not known in time
+    public ReadIndex.UpTo await(Partition partition, Level level, Duration timeout) {
+        CompletableFuture<ReadIndex> answer = new CompletableFuture<>();
+        request(partition, level, System.nanoTime() + timeout.toNanos(), answer::complete);
+        // The engine answers by the deadline, unless its disk is stalled.
+        ReadIndex stalled = new ReadIndex.Refused(ReadRefusals.unreadable(partition.id()));
+        return switch (answer.completeOnTimeout(
+                        stalled, 2 * timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .join()) {
+            case ReadIndex.UpTo end -> end;
+            case ReadIndex.Refused refused -> throw new RefusedException(refused.refusal());
+        };
     }
 
     /// Does not block, so a shard's thread may call it.

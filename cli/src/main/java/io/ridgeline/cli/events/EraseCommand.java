@@ -1,0 +1,215 @@
+package io.ridgeline.cli.events;
+
+import io.ridgeline.admin.json.ErasureJson;
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.cli.command.ClientCommand;
+import io.ridgeline.cli.command.Confirmation;
+import io.ridgeline.cli.command.Converters;
+import io.ridgeline.cli.output.Table;
+import io.ridgeline.client.Erase;
+import io.ridgeline.client.EraseResult;
+import io.ridgeline.client.ErasureReceipt;
+import io.ridgeline.client.Erasures;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Tag;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "erase",
+        description = "Destroy the data, metadata and tags of events on all replicas.",
+        footer = {
+            "",
+                    "This cannot be undone. Readers get placeholders at once, and versions continue. Names of streams, keys and types stay. Earlier backups keep the content until 'ridgeline backup scrub'.",
+            "", "With --wait or --receipt, the exit code is 1 unless all nodes are finished."
+        })
+public final class EraseCommand extends ClientCommand {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    @Option(
+            names = "--stream",
+            paramLabel = "S",
+            description = "The events of this stream, and its metadata.")
+    @Nullable String stream;
+
+    @Option(
+            names = "--key",
+            paramLabel = "K",
+            description = "The events of all streams under this partition key.")
+    @Nullable String key;
+
+    @Option(
+            names = "--tag",
+            paramLabel = "K=V",
+            converter = TagConverter.class,
+            description = "The events with this tag.")
+    @Nullable Tag tag;
+
+    @Option(
+            names = "--event",
+            paramLabel = "UUID",
+            converter = Converters.Id.class,
+            description = "The event with this id.")
+    @Nullable String event;
+
+    @Option(
+            names = "--partition-key",
+            paramLabel = "K",
+            description =
+                    "The partition key of the stream, if it is not the stream itself; or the only key in which to look for a tag or an id.")
+    @Nullable String partitionKey;
+
+    @Option(
+            names = "--receipt",
+            description = "Erase nothing; print how far the nodes have got with all erasures.")
+    boolean onlyReceipt;
+
+    @Option(
+            names = "--wait",
+            description =
+                    "Wait until all nodes have destroyed the content, also those that are down.")
+    boolean waits;
+
+    @Mixin Confirmation confirmation = new Confirmation();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (Stream.of(stream, key, tag, event).filter(Objects::nonNull).count()
+                        + (onlyReceipt ? 1 : 0)
+                != 1) {
+            throw usage("one of --stream, --key, --tag, --event and --receipt is needed");
+        } else if (confirmation.dryRun && (waits || onlyReceipt)) {
+            throw usage("a dry run has no receipt: use --dry-run without --wait and --receipt");
+        } else if (partitionKey != null && (key != null || onlyReceipt)) {
+            throw usage("--partition-key goes with --stream, --tag or --event");
+        } else if ("".equals(partitionKey)) {
+            // An unset variable in a script must not widen the erasure.
+            throw usage("--partition-key is empty");
+        }
+        try (RidgelineClient client = connect()) {
+            JsonFields json = onlyReceipt ? new JsonFields() : erase(client.erasures());
+            if (confirmation.dryRun) {
+                return 0;
+            }
+            ErasureReceipt receipt = awaitReceipt(client.erasures());
+            if (common.json) {
+                printJson(json.put("receipt", ErasureJson.receipt(receipt)));
+            } else {
+                print(receipt);
+            }
+            return receipt.isFinished() || !(waits || onlyReceipt) ? 0 : 1;
+        }
+    }
+
+    private Erase selection() {
+        Erase events =
+                stream != null
+                        ? Erase.stream(stream)
+                        : key != null
+                                ? Erase.key(key)
+                                : tag != null
+                                        ? Erase.tag(tag.key(), tag.value())
+                                        : Erase.event(
+                                                UUID.fromString(Objects.requireNonNull(event)));
+        return partitionKey == null ? events : events.underKey(partitionKey);
+    }
+
+    private JsonFields erase(Erasures erasures) {
+        if (confirmation.dryRun) {
+            EraseResult preview = erasures.preview(selection());
+            print("dry run", "would erase " + describe(preview), ErasureJson.result(preview, true));
+            return new JsonFields();
+        } else if (!confirmation.yes) {
+            requireConsent(
+                    "erase " + describe(erasures.preview(selection())) + " for good",
+                    "nothing was erased");
+        }
+        EraseResult result = erasures.erase(selection());
+        if (!common.json) {
+            print("erased", describe(result), new JsonFields());
+        }
+        if (result.events() == 0) {
+            terminal()
+                    .note(
+                            "nothing matches, or it is erased already"
+                                    + (stream != null && partitionKey == null
+                                            ? "; a stream under another key needs --partition-key"
+                                            : ""));
+        }
+        return ErasureJson.result(result, false);
+    }
+
+    private static String describe(EraseResult result) {
+        if (result.events() == 0) {
+            return "no events";
+        }
+        return "%s%,d event%s in %,d stream%s (%s%s)"
+                .formatted(
+                        result.isLowerBound() ? "at least " : "",
+                        result.events(),
+                        result.events() == 1 ? "" : "s",
+                        result.streams(),
+                        result.streams() == 1 ? "" : "s",
+                        String.join(", ", result.exampleStreams()),
+                        result.streams() > result.exampleStreams().size() ? ", …" : "");
+    }
+
+    private ErasureReceipt awaitReceipt(Erasures erasures) throws InterruptedException {
+        String printed = "";
+        while (true) {
+            ErasureReceipt receipt = erasures.receipt();
+            if (!waits || !receipt.isInProgress()) {
+                return receipt;
+            }
+            String remaining =
+                    receipt.nodes().stream()
+                            .filter(node -> node.state() != ErasureReceipt.State.FINISHED)
+                            .map(node -> node.node() + " (" + text(node.state()) + ")")
+                            .collect(Collectors.joining(", "));
+            if (!common.json && !remaining.equals(printed)) {
+                terminal().note("waiting for " + remaining);
+                printed = remaining;
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    private void print(ErasureReceipt receipt) {
+        printLine(
+                "receipt of "
+                        + receipt.time().truncatedTo(ChronoUnit.SECONDS)
+                        + ", for all erasures so far:");
+        Table table = new Table("node", "storage", "state", "pending partitions");
+        receipt.nodes()
+                .forEach(node ->
+                        table.row(
+                                node.node(),
+                                node.storage(),
+                                text(node.state()),
+                                node.pendingPartitions().stream()
+                                        .map(Integer::toUnsignedString)
+                                        .collect(Collectors.joining(" "))));
+        table.lines(terminal().outStyle()).forEach(this::printLine);
+        printLine("out of reach:");
+        receipt.outOfReach().forEach(place -> printLine("  " + place));
+        if (receipt.isInProgress()) {
+            printLine(
+                    "Not all nodes are finished; 'ridgeline erase --receipt --wait' waits for them.");
+        }
+    }
+
+    private static String text(ErasureReceipt.State state) {
+        return state == ErasureReceipt.State.UNSUPPORTED
+                ? "cannot erase"
+                : state.name().toLowerCase(Locale.ROOT);
+    }
+}

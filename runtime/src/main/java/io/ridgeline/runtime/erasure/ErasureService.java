@@ -1,0 +1,101 @@
+package io.ridgeline.runtime.erasure;
+
+import io.ridgeline.api.v1.EraseRequest;
+import io.ridgeline.api.v1.EraseResponse;
+import io.ridgeline.api.v1.ErasureReceipt;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.call.BlockingCalls;
+import io.ridgeline.runtime.call.CallDeadlines;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.context.RunningNode;
+import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.refusal.RefusedException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The entry point for erasure (decision 54). Thread-safe; no method blocks.
+public final class ErasureService {
+    /// After this time, a call leaves the remaining events to the next one.
+    private static final Duration WORK_TIME_MAX = Duration.ofSeconds(3);
+
+    private final NodeContext context;
+    private final ReadService reads;
+    private final LogViews views;
+    private final Receipts receipts;
+    private final BlockingCalls calls = new BlockingCalls("erasures", 16);
+
+    /// @param running returns null until the node has opened its partitions
+    /// @param storage the name of this node's storage plugin
+    public ErasureService(
+            NodeContext context,
+            ReadService reads,
+            Supplier<@Nullable RunningNode> running,
+            String storage) {
+        this.context = context;
+        this.reads = reads;
+        views = new LogViews(reads);
+        receipts = new Receipts(context, running, storage);
+    }
+
+    /// Starts the work in the background.
+    public void start() {
+        receipts.start();
+    }
+
+    /// {@return a request as the audit log may keep it} The value of a tag is erased content.
+    public static EraseRequest forAudit(EraseRequest request) {
+        return request.hasTag()
+                ? request.toBuilder().setTag(request.getTag().toBuilder().clearValue()).build()
+                : request;
+    }
+
+    /// Answers `Erase`.
+    public CompletableFuture<EraseResponse> erase(EraseRequest request, CallAccess caller) {
+        Selector selector = Selector.of(request, caller);
+        Tally tally = new Tally(CallDeadlines.halfway(WORK_TIME_MAX));
+        return calls.run(() -> {
+            try {
+                erase(selector, request.getDryRun(), tally);
+            } catch (RefusedException e) {
+                throw tally.mayHaveEffect()
+                        ? RefusedException.of(
+                                ErrorCode.INDETERMINATE,
+                                "the erasure was interrupted after some events, so repeat it: "
+                                        + e.refusal().message())
+                        : e;
+            }
+            return tally.toResponse();
+        });
+    }
+
+    private void erase(Selector selector, boolean isDryRun, Tally tally) {
+        forEach(selector.key(), tally, eraser -> eraser.erase(selector, isDryRun));
+        if (!isDryRun && !tally.hasMore()) {
+            // The prepares of other partitions have a hash of a commit record. The new views have
+            // all
+            // prepares of the events that were selected (Z4).
+            forEach(null, tally, PartitionEraser::erasePreparedCopies);
+        }
+    }
+
+    private void forEach(@Nullable String key, Tally tally, Consumer<PartitionEraser> task) {
+        List<LogView> _ =
+                LogViews.map(
+                        views.take(key),
+                        log -> {
+                            task.accept(new PartitionEraser(context, reads, log, tally));
+                            return log;
+                        });
+    }
+
+    /// Answers `GetErasureReceipt`.
+    public CompletableFuture<ErasureReceipt> receipt(CallAccess caller) {
+        caller.requireEraserOrOperator();
+        return calls.run(() -> receipts.issue(views.take(null)));
+    }
+}

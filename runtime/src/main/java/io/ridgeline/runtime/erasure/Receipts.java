@@ -1,0 +1,214 @@
+package io.ridgeline.runtime.erasure;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.ridgeline.api.v1.ErasureReceipt;
+import io.ridgeline.api.v1.NodeErasure;
+import io.ridgeline.runtime.cluster.PeerMessageType;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.context.PeerRequests;
+import io.ridgeline.runtime.context.RunningNode;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.ShardLoop;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.codec.ByteReader;
+import io.ridgeline.spi.codec.ByteWriter;
+import io.ridgeline.spi.codec.MalformedDataException;
+import io.ridgeline.spi.topology.Member;
+import io.ridgeline.spi.transport.Lane;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Asks all nodes how far they have destroyed erased content, and answers for this one.
+/// Thread-safe.
+///
+/// A request is a list of partitions, each with its history and the index of its last erasure. An
+/// answer is a `NodeErasure`.
+final class Receipts {
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration CLEAN_UP_INTERVAL = Duration.ofSeconds(5);
+
+    private static final List<String> OUT_OF_REACH =
+            List.of(
+                    "the names of streams, partition keys and types, and the ids and times of events",
+                    "free blocks of file systems and disks, snapshots of them, and swap space",
+                    "PostgreSQL's WAL, its free space, and its own backups and standbys",
+                    "the data folders of nodes that were removed while they were down",
+                    "earlier backups, until 'ridgeline backup scrub', and all exports",
+                    "the copies that applications keep, and the error messages of their parked streams");
+
+    private record LastErasure(PartitionId partition, int history, long index) {}
+
+    private final NodeContext context;
+    private final Supplier<@Nullable RunningNode> running;
+    private final String storage;
+    private final PeerRequests<NodeErasure> requests;
+
+    Receipts(NodeContext context, Supplier<@Nullable RunningNode> running, String storage) {
+        this.context = context;
+        this.running = running;
+        this.storage = storage;
+        requests =
+                new PeerRequests<>(
+                        context,
+                        PeerMessageType.ERASURES,
+                        Lane.CONTROL,
+                        this::onRequest,
+                        Receipts::decode);
+    }
+
+    void start() {
+        context.threads()
+                .timer("erasure")
+                .repeat(CLEAN_UP_INTERVAL, CLEAN_UP_INTERVAL, this::cleanUp);
+    }
+
+    /// A removed log gets no erasures, so a cluster that has any destroys such logs completely,
+    /// whether or not anybody asks for a receipt.
+    private void cleanUp() {
+        RunningNode node = running.get();
+        if (node != null) {
+            AtomicBoolean isRequested = new AtomicBoolean();
+            node.loops()
+                    .forEach(loop ->
+                            loop.submit((shard, _) -> {
+                                if (shard.hasErasures() && !isRequested.getAndSet(true)) {
+                                    for (ShardLoop each : node.loops()) {
+                                        CompletableFuture<Boolean> _ = each.eraseRemoved();
+                                    }
+                                }
+                            }));
+        }
+    }
+
+    /// {@return the receipt for the erasures in the logs of all partitions} Blocks.
+    ErasureReceipt issue(List<LogView> logs) {
+        long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+        List<LastErasure> erasures =
+                LogViews.map(
+                                logs,
+                                log ->
+                                        log.lastErasure()
+                                                .map(entry ->
+                                                        new LastErasure(
+                                                                log.partition().id(),
+                                                                log.history(),
+                                                                entry.index())))
+                        .stream()
+                        .flatMap(Optional::stream)
+                        .toList();
+        Set<NodeId> nodes = new TreeSet<>();
+        node().members().stream().map(Member::node).forEach(nodes::add);
+        logs.forEach(log -> nodes.addAll(log.partition().replicas()));
+        List<CompletableFuture<NodeErasure>> answers =
+                nodes.stream()
+                        .map(node ->
+                                requests.ask(node, TIMEOUT, out -> encode(erasures, out))
+                                        .exceptionally(_ ->
+                                                NodeErasure.newBuilder()
+                                                        .setNode(node.name())
+                                                        .setState(NodeErasure.State.UNREACHABLE)
+                                                        .build()))
+                        .toList();
+        return ErasureReceipt.newBuilder()
+                .setTimeMicros(nowMicros)
+                .addAllNodes(answers.stream().map(CompletableFuture::join).toList())
+                .addAllOutOfReach(OUT_OF_REACH)
+                .build();
+    }
+
+    private RunningNode node() {
+        RunningNode node = running.get();
+        if (node == null) {
+            throw new RefusedException(Refusal.starting());
+        }
+        return node;
+    }
+
+    private static void encode(List<LastErasure> erasures, ByteWriter out) {
+        out.varint(erasures.size());
+        for (LastErasure each : erasures) {
+            out.u32(each.partition.value());
+            out.varint(each.history);
+            out.varint(each.index);
+        }
+    }
+
+    private PeerRequests.Answer onRequest(ByteReader in) {
+        List<LastErasure> erasures = new ArrayList<>();
+        for (int left = in.count(1); left > 0; left--) {
+            erasures.add(new LastErasure(new PartitionId(in.u32()), in.small(), in.size()));
+        }
+        return out -> {
+            out.sized(ByteBuffer.wrap(localState(erasures).toByteArray()));
+            return true;
+        };
+    }
+
+    private static NodeErasure decode(NodeId from, ByteReader in) {
+        try {
+            return NodeErasure.parseFrom(in.raw(in.count(1)));
+        } catch (InvalidProtocolBufferException e) {
+            throw new MalformedDataException(
+                    "the erasures of node " + from + ": " + e.getMessage());
+        }
+    }
+
+    private NodeErasure localState(List<LastErasure> erasures) {
+        NodeErasure.Builder state =
+                NodeErasure.newBuilder().setNode(context.self().name()).setStorage(storage);
+        List<ShardLoop> loops = node().loops();
+        if (erasures.isEmpty()) {
+            return state.setState(NodeErasure.State.FINISHED).build();
+        } else if (!loops.stream().allMatch(ShardLoop::canErase)) {
+            return state.setState(NodeErasure.State.UNSUPPORTED).build();
+        }
+        boolean isClean = true;
+        Set<PartitionId> pending = new TreeSet<>();
+        try {
+            for (ShardLoop loop : loops) {
+                // In this order, since a replica may be removed in between.
+                pending.addAll(await(pendingIn(loop, erasures)));
+                isClean &= await(loop.eraseRemoved());
+            }
+        } catch (CompletionException _) {
+            isClean = false;
+        }
+        pending.forEach(partition -> state.addPendingPartitions(partition.value()));
+        return state.setState(
+                        isClean && pending.isEmpty()
+                                ? NodeErasure.State.FINISHED
+                                : NodeErasure.State.PENDING)
+                .build();
+    }
+
+    private static CompletableFuture<List<PartitionId>> pendingIn(
+            ShardLoop loop, List<LastErasure> erasures) {
+        CompletableFuture<List<PartitionId>> pending = new CompletableFuture<>();
+        loop.submit((shard, _) ->
+                pending.complete(
+                        erasures.stream()
+                                .filter(each ->
+                                        shard.hasErasedContent(
+                                                each.partition, each.history, each.index))
+                                .map(LastErasure::partition)
+                                .toList()));
+        return pending;
+    }
+
+    private static <T> T await(CompletableFuture<T> answer) {
+        return answer.orTimeout(TIMEOUT.toMillis() / 2, TimeUnit.MILLISECONDS).join();
+    }
+}
