@@ -123,6 +123,7 @@ final class Scenario {
         run("backup list {folder}/backup");
         run("backup verify {folder}/backup");
         run("backup prune {folder}/backup --keep 30d --yes");
+        run("backup scrub {folder}/backup --offline");
         run("restore {folder}/backup --dry-run");
         run("restore {folder}/backup");
         step("backup verify {folder}/missing").exitsWith(1).run();

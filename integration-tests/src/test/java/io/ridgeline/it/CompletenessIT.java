@@ -39,6 +39,7 @@ class CompletenessIT {
     private static final Set<String> TALLIED =
             Set.of(
                     "backup create",
+                    "backup scrub",
                     "backup verify",
                     "diagnostics",
                     "import",
@@ -267,6 +268,18 @@ class CompletenessIT {
             Files.delete(each);
             Files.move(aside, each);
         }
+    }
+
+    @Test
+    void aFileThatAScrubCannotExamineIsReported() throws IOException {
+        assertTally(atSource("backup", "scrub", backups.toString(), "--dry-run"), 2, 2);
+        Path copy = Files.writeString(backups.resolve("backup-000001/copy"), "");
+        assertTally(
+                atSource("backup", "scrub", backups.toString(), "--offline"),
+                3,
+                2,
+                "backup-000001/copy");
+        Files.delete(copy);
     }
 
     private void assertMissed(Path part) {

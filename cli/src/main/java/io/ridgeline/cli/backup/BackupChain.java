@@ -20,6 +20,7 @@ public final class BackupChain {
     private final int first;
     private final int last;
     private @Nullable BackupException damage;
+    private @Nullable FolderErasures erasures;
 
     /// Reads the manifests.
     ///
@@ -66,6 +67,14 @@ public final class BackupChain {
 
     BackupFolder folder() {
         return folder;
+    }
+
+    /// {@return the erasures that the folder knows of} The first call reads them.
+    synchronized FolderErasures erasures() {
+        if (erasures == null) {
+            erasures = FolderErasures.of(this);
+        }
+        return erasures;
     }
 
     boolean isPruned() {

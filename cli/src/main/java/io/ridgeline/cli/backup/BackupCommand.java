@@ -19,12 +19,13 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "backup",
-        description = "Save a running cluster to a folder, and check and prune its backups.",
+        description = "Save a running cluster to a folder, and check, prune and scrub its backups.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             BackupCommand.Create.class,
             BackupCommand.ListBackups.class,
             PruneCommand.class,
+            ScrubCommand.class,
             BackupCommand.Verify.class
         })
 public final class BackupCommand {
@@ -204,10 +205,7 @@ public final class BackupCommand {
             CommandTally tally = checked.tally(List.of());
             progress.printing(() -> consent.require(tally, terminal()));
             TrialRestore.run(
-                    chain.folder(),
-                    checked.plan(),
-                    Path.of(terminal().environment("TMPDIR", "/tmp")),
-                    progress);
+                    checked.plan(), Path.of(terminal().environment("TMPDIR", "/tmp")), progress);
             return tally;
         }
     }

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The files of the backups of one cluster. Each backup has a subfolder, and is complete once that
-/// has a manifest. Files appear atomically, have a checksum, and never change. An empty file beside
-/// the subfolder reveals the loss of all of it; backups of release 7dbcdf86 have none.
+/// has a manifest. Files appear atomically, have a checksum, and change only in a [Scrub]. An empty
+/// file beside the subfolder reveals the loss of all of it; backups of release 7dbcdf86 have none.
 ///
 /// After a prune, an empty file such as `backup-000008.first` names the first backup that counts.
 ///
@@ -45,9 +45,10 @@ public final class BackupFolder {
 
     private final BackupStore store;
     private final FileCodec codec;
+    private final Replacements replacements;
 
     /// A file with an intact checksum.
-    record Content<M>(BackupFile file, M message) {}
+    record Content<M>(BackupFile file, M message, Format format) {}
 
     /// @param root a folder without encryption, which need not exist yet
     public BackupFolder(Path root) {
@@ -58,6 +59,7 @@ public final class BackupFolder {
     BackupFolder(BackupStore store, @Nullable BackupKey key) {
         this.store = store;
         this.codec = new FileCodec(key);
+        this.replacements = new Replacements(store);
     }
 
     boolean isEncrypted() {
@@ -77,13 +79,22 @@ public final class BackupFolder {
     }
 
     /// Creates the folder, and excludes other writers until the result is closed or the process
-    /// ends.
+    /// ends. Finishes the step in which a scrub was interrupted.
     Closeable lock() throws IOException {
-        return store.lock()
-                .orElseThrow(() ->
-                        new BackupException(
-                                Code.BACKUP_LOCKED,
-                                "another backup is writing to " + store + "; wait for it"));
+        Closeable lock =
+                store.lock()
+                        .orElseThrow(() ->
+                                new BackupException(
+                                        Code.BACKUP_LOCKED,
+                                        "another backup is writing to " + store + "; wait for it"));
+        try {
+            replacements.recover();
+            return lock;
+        } catch (IOException | RuntimeException e) {
+            try (lock) {
+                throw e;
+            }
+        }
     }
 
     /// {@return the highest number of a backup, complete or not; 0 if there is none}
@@ -177,6 +188,34 @@ public final class BackupFolder {
         return describe(path, bytes);
     }
 
+    /// Prepares the replacement of a file, which takes effect with [#replaceStaged].
+    BackupFile stage(String path, MessageLite message, Format format) throws IOException {
+        byte[] bytes = codec.encode(path, message.toByteArray(), format);
+        replacements.stage(path, bytes);
+        return describe(path, bytes);
+    }
+
+    /// Replaces all staged files in a single durable step.
+    void replaceStaged() throws IOException {
+        replacements.commit();
+    }
+
+    /// {@return whether a scrub has not yet overwritten all files that it has replaced}
+    boolean hasUnfinishedScrub() throws IOException {
+        return replacements.areCommitted();
+    }
+
+    /// {@return the paths of all files in the subfolder of a backup, sorted}
+    List<String> paths(int backup) {
+        return list(subfolder(backup)).stream().sorted().map(name -> path(backup, name)).toList();
+    }
+
+    /// Deletes a file of a backup durably.
+    void delete(int backup, String path) throws IOException {
+        store.delete(path);
+        store.sync(subfolder(backup));
+    }
+
     /// Completes a backup durably, and deletes the files of interrupted attempts that it does not
     /// use.
     Backup commit(int number, BackupManifest manifest, Format format) throws IOException {
@@ -198,20 +237,23 @@ public final class BackupFolder {
 
     <M> Content<M> read(String path, Parser<M> parser) {
         byte[] bytes = intactBytes(path);
-        return new Content<>(describe(path, bytes), parse(path, bytes, parser));
+        return new Content<>(
+                describe(path, bytes), parse(path, bytes, parser), FileCodec.format(bytes));
     }
 
-    private <M> M read(BackupFile file, Parser<M> parser) {
+    <M> Content<M> read(BackupFile file, Parser<M> parser) {
         byte[] bytes = intactBytes(file.getPath());
         if (!describe(file.getPath(), bytes).equals(file)) {
-            throw BackupException.damaged(file.getPath(), "belongs to another backup");
+            throw BackupException.damaged(
+                    file.getPath(),
+                    "belongs to another backup, unless a scrub has just replaced it");
         }
-        return parse(file.getPath(), bytes, parser);
+        return new Content<>(file, parse(file.getPath(), bytes, parser), FileCodec.format(bytes));
     }
 
     private byte[] intactBytes(String path) {
         try {
-            byte[] bytes = store.read(path);
+            byte[] bytes = replacements.read(path);
             FileCodec.requireIntact(path, bytes);
             return bytes;
         } catch (NoSuchFileException e) {
@@ -235,17 +277,17 @@ public final class BackupFolder {
     }
 
     List<TimeMark> marks(BackupFile file) {
-        return read(file, TimeMarkPage.parser()).getMarksList();
+        return read(file, TimeMarkPage.parser()).message().getMarksList();
     }
 
     List<StoredTransaction> lateParts(BackupFile file) {
-        return read(file, TransactionPage.parser()).getTransactionsList();
+        return read(file, TransactionPage.parser()).message().getTransactionsList();
     }
 
     /// {@return the transactions in a file, which cover its range without gaps}
     List<StoredTransaction> transactions(EventFile file) {
         List<StoredTransaction> all =
-                read(file.getFile(), TransactionPage.parser()).getTransactionsList();
+                read(file.getFile(), TransactionPage.parser()).message().getTransactionsList();
         long next = file.getFirstSequence();
         for (StoredTransaction each : all) {
             if (each.getFirstSequence() != next) {

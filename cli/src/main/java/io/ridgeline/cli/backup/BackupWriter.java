@@ -14,11 +14,13 @@ import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.client.Backups;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,6 +89,21 @@ public final class BackupWriter {
         }
     }
 
+    /// Creates an incremental backup, while the caller holds the lock of the folder.
+    static void addIncrement(RidgelineClient client, BackupFolder folder, LongConsumer progress)
+            throws IOException {
+        var _ = new BackupWriter(client, folder, false, progress).write();
+    }
+
+    static void requireSameCluster(BackupFolder folder, Backup previous, BackupPoint point) {
+        if (!previous.cluster().equals(point.getCluster())) {
+            throw new BackupException(
+                    Code.BACKUP_MISMATCH,
+                    "%s has backups of cluster %s, and this is cluster %s; back up to a new folder"
+                            .formatted(folder, previous.cluster(), point.getCluster()));
+        }
+    }
+
     private long lateEnd(BackupPoint point) {
         return point.getClock() == 0 || point.hasEndSequence()
                 ? -1
@@ -95,12 +112,8 @@ public final class BackupWriter {
 
     private Result write() throws IOException {
         BackupPoint first = points.firstEntry().getValue();
-        String id = first.getCluster();
-        if (previous != null && !previous.cluster().equals(id)) {
-            throw new BackupException(
-                    Code.BACKUP_MISMATCH,
-                    "%s has backups of cluster %s, and this is cluster %s; back up to a new folder"
-                            .formatted(folder, previous.cluster(), id));
+        if (previous != null) {
+            requireSameCluster(folder, previous, first);
         }
         Map<String, Long> savedMarks =
                 previous == null ? Map.of() : previous.manifest().getLastMarkMillisMap();
@@ -142,6 +155,7 @@ public final class BackupWriter {
     private PartitionIncrement copy(BackupPoint point) {
         List<EventFile> files = keptFiles(point);
         int kept = files.size();
+        boolean hasLeftovers = false;
         while (BackupChain.nextSequence(files) <= point.getLastSequence()) {
             long first = BackupChain.nextSequence(files);
             String path =
@@ -154,7 +168,12 @@ public final class BackupWriter {
                                     + "-"
                                     + first
                                     + ".events");
-            files.add(leftover(point, path, first).orElseGet(() -> download(point, path, first)));
+            Optional<EventFile> leftover = leftover(point, path, first);
+            hasLeftovers |= leftover.isPresent();
+            files.add(leftover.orElseGet(() -> download(point, path, first)));
+        }
+        if (hasLeftovers) {
+            applyErasures(folder, point.getPartition(), files.subList(kept, files.size()), format);
         }
         return PartitionIncrement.newBuilder()
                 .setPoint(point)
@@ -171,7 +190,7 @@ public final class BackupWriter {
         for (long next = point.getLastSequence() + 1; next <= last; ) {
             List<StoredTransaction> page = cluster.read(point, next, last);
             List<StoredTransaction> parts =
-                    page.stream().filter(each -> picker.accept(each).isPresent()).toList();
+                    page.stream().filter(each -> picker.accept(parse(each))).toList();
             if (!parts.isEmpty()) {
                 files.add(
                         folder.write(
@@ -217,20 +236,59 @@ public final class BackupWriter {
                 && endsWith(folder, file, cluster.read(point, last, last).getFirst());
     }
 
-    /// {@return whether a transaction is the last one of a file} Either copy may have purged
-    /// events.
+    /// {@return whether a transaction is the last one of a file} Either copy may have purged or
+    /// erased events.
     static boolean endsWith(BackupFolder folder, EventFile file, StoredTransaction transaction) {
         if (hash(transaction).equals(file.getLastPayloadHash())) {
             return true;
         }
-        TransactionPage saved =
+        TransactionPage page =
                 folder.read(file.getFile().getPath(), TransactionPage.parser()).message();
-        return purged(saved.getTransactionsList().getLast()).equals(purged(transaction));
+        Transaction saved = parse(page.getTransactionsList().getLast());
+        Transaction present = parse(transaction);
+        BitSet erased = erasedPlaces(saved);
+        erased.or(erasedPlaces(present));
+        return withoutContent(saved, erased).equals(withoutContent(present, erased));
     }
 
-    private static ByteBuffer purged(StoredTransaction stored) {
-        return Transaction.parse(ByteBuffer.wrap(stored.getPayload().toByteArray()))
+    private static Transaction parse(StoredTransaction stored) {
+        return Transaction.parse(stored.getPayload().asReadOnlyByteBuffer());
+    }
+
+    private static BitSet erasedPlaces(Transaction transaction) {
+        BitSet erased = new BitSet();
+        for (Events event = transaction.events(); event.next(); ) {
+            erased.set(event.place(), event.isErased());
+        }
+        return erased;
+    }
+
+    private static ByteBuffer withoutContent(Transaction transaction, BitSet erased) {
+        return Transaction.parse(transaction.erasedPayload(event -> erased.get(event.place())))
                 .purgedPayload(_ -> true);
+    }
+
+    /// Applies the erasures in some new files of a partition to these files, since an interrupted
+    /// attempt may have saved events before their erasure.
+    static void applyErasures(
+            BackupFolder folder, int partition, List<EventFile> files, FileCodec.Format format) {
+        KnownErasures erasures = new KnownErasures();
+        files.stream()
+                .filter(file -> file.getErasures() > 0)
+                .forEach(file -> erasures.add(partition, folder.transactions(file)));
+        files.replaceAll(file -> {
+            if (!erasures.concern(partition, file.getFirstSequence(), file.getLastSequence())) {
+                return file;
+            }
+            List<StoredTransaction> saved = folder.transactions(file);
+            TransactionPage page =
+                    TransactionPage.newBuilder()
+                            .addAllTransactions(erasures.apply(partition, saved))
+                            .build();
+            return page.getTransactionsList().equals(saved)
+                    ? file
+                    : describe(folder.write(file.getFile().getPath(), page, format), page);
+        });
     }
 
     /// {@return the file that an interrupted attempt has left, if it is usable}
@@ -274,6 +332,11 @@ public final class BackupWriter {
                 .setFirstSequence(content.getTransactions(0).getFirstSequence())
                 .setLastSequence(last.getLastSequence())
                 .setLastPayloadHash(hash(last))
+                .setErasures(
+                        (int)
+                                content.getTransactionsList().stream()
+                                        .filter(KnownErasures::isRecord)
+                                        .count())
                 .build();
     }
 

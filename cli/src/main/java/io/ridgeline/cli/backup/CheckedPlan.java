@@ -17,7 +17,7 @@ record CheckedPlan(RestorePlan plan, RestoreGaps gaps, IncompleteTransactions cu
             BackupFolder folder, RestorePlan plan, boolean addsLateParts, LongConsumer progress) {
         RestoreGaps gaps = RestoreGaps.find(folder, plan, progress);
         Map<TransactionTag, List<String>> open = gaps.cutTransactions();
-        RestorePlan completed = addsLateParts ? plan.completing(open) : plan;
+        RestorePlan completed = addsLateParts ? plan.completing(gaps) : plan;
         open.keySet().removeAll(completed.completions().completed());
         return new CheckedPlan(completed, gaps, new IncompleteTransactions(open));
     }
@@ -34,6 +34,7 @@ record CheckedPlan(RestorePlan plan, RestoreGaps gaps, IncompleteTransactions cu
                             "%,d events, such as %s, were purged after a later trim, before they were saved; a backup from before that trim may have them"
                                     .formatted(gaps.purgedEvents(), gaps.examplePurged())));
         }
+        missing.addAll(0, plan.erasures().unreadable());
         missing.addAll(0, others);
         return CommandTally.of("events can be restored", expected, missing);
     }

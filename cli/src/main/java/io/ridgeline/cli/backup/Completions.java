@@ -35,11 +35,10 @@ final class Completions {
     }
 
     /// {@return the missing parts of those transactions of which the backup has all}
-    ///
-    /// @param cut the transactions that lack events, with an element for each event that is present
-    static Completions find(RestorePlan plan, Map<TransactionTag, List<String>> cut) {
+    static Completions find(RestorePlan plan, RestoreGaps gaps) {
         Map<TransactionTag, Long> missing = new HashMap<>();
-        cut.forEach((tag, present) -> missing.put(tag, (long) tag.events() - present.size()));
+        gaps.cutTransactions()
+                .forEach((tag, present) -> missing.put(tag, (long) tag.events() - present.size()));
         Map<TransactionTag, List<Found>> found = new HashMap<>();
         Map<Integer, LateParts> pickers = new HashMap<>();
         Map<Integer, Iterator<Supplier<List<StoredTransaction>>>> pages = new TreeMap<>();
@@ -53,11 +52,21 @@ final class Completions {
                 LateParts picker = pickers.computeIfAbsent(partition, _ -> new LateParts());
                 for (StoredTransaction each :
                         rest.hasNext() ? rest.next().get() : List.<StoredTransaction>of()) {
-                    picker.accept(each)
+                    Transaction part = Transaction.parse(each.getPayload().asReadOnlyByteBuffer());
+                    if (!picker.accept(part)) {
+                        continue;
+                    }
+                    LateParts.tagOf(part)
+                            .or(() -> gaps.cutTransactionOf(part))
                             .filter(missing::containsKey)
                             .ifPresent(tag -> {
                                 found.computeIfAbsent(tag, _ -> new ArrayList<>())
-                                        .add(new Found(partition, each));
+                                        .add(
+                                                new Found(
+                                                        partition,
+                                                        plan.erasures()
+                                                                .known()
+                                                                .apply(partition, each)));
                                 missing.merge(tag, -events(each), Long::sum);
                                 missing.remove(tag, 0L);
                             });

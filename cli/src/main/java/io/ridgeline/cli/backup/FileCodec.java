@@ -87,6 +87,11 @@ final class FileCodec {
         return ByteString.copyFrom(file, file.length - CHECKSUM_BYTES, CHECKSUM_BYTES);
     }
 
+    /// {@return the format of a file that can be decoded}
+    static Format format(byte[] file) {
+        return Format.FIRST.begins(file) ? Format.FIRST : Format.COMPRESSED;
+    }
+
     /// Checks the checksum, which needs no key.
     static void requireIntact(String path, byte[] file) {
         int end = file.length - CHECKSUM_BYTES;

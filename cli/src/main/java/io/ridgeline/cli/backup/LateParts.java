@@ -1,7 +1,8 @@
 package io.ridgeline.cli.backup;
 
-import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.client.TransactionTag;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.event.Transaction;
 import java.util.HashSet;
 import java.util.Optional;
@@ -16,16 +17,22 @@ import java.util.Set;
 final class LateParts {
     private final Set<String> keys = new HashSet<>();
 
-    /// {@return the transaction to which the next one in the partition belongs, if it is such a
-    /// part}
-    Optional<TransactionTag> accept(StoredTransaction stored) {
-        Transaction transaction = Transaction.parse(stored.getPayload().asReadOnlyByteBuffer());
-        if (!keys.add(transaction.partitionKey())) {
-            return Optional.empty();
+    /// {@return whether the next transaction in the partition may be such a part} An erased one has
+    /// lost the tag that would tell.
+    boolean accept(Transaction transaction) {
+        return keys.add(transaction.partitionKey())
+                && (transaction.firstEvent().isErased() || tagOf(transaction).isPresent());
+    }
+
+    /// {@return the transaction of which this one is a part, if any of its events still tells}
+    static Optional<TransactionTag> tagOf(Transaction transaction) {
+        for (Events event = transaction.events(); event.next(); ) {
+            for (Tag tag : event.tags()) {
+                if (tag.key().equals(TransactionTag.KEY)) {
+                    return Optional.of(TransactionTag.parse(tag.value()));
+                }
+            }
         }
-        return transaction.firstEvent().tags().stream()
-                .filter(tag -> tag.key().equals(TransactionTag.KEY))
-                .map(tag -> TransactionTag.parse(tag.value()))
-                .findFirst();
+        return Optional.empty();
     }
 }

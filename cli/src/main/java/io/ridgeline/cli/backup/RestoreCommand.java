@@ -74,7 +74,7 @@ public final class RestoreCommand extends BackupSubcommand {
         CommandTally tally;
         try (RidgelineClient client = server.connectPatiently(terminal())) {
             // An unfit cluster is refused before all files are read.
-            new Restorer(client, folder, plan).check();
+            new Restorer(client, plan).check();
             progress.next("events checked");
             // A position asks for exactly its events.
             CheckedPlan checked = CheckedPlan.of(folder, plan, position == null, progress::add);
@@ -83,7 +83,7 @@ public final class RestoreCommand extends BackupSubcommand {
             tally = checked.tally(unusableBackups(chain, plan));
             if (!dryRun) {
                 progress.printing(() -> consent.require(tally, terminal()));
-                new Restorer(client, folder, plan).restore(counter(progress));
+                new Restorer(client, plan).restore(counter(progress));
             }
         }
         progress.close();
@@ -109,7 +109,8 @@ public final class RestoreCommand extends BackupSubcommand {
                         terminal()
                                 .warn(
                                         ConsentOption.INCOMPLETE,
-                                        "events that were skipped later may reappear: " + problem);
+                                        "events that were skipped or erased later may reappear: "
+                                                + problem);
                     }
                 });
         return missing;

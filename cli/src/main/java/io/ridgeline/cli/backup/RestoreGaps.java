@@ -5,22 +5,28 @@ import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.client.TransactionTag;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
-import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 
 /// Finds what a restore cannot bring back, by reading and checking all files of its plan: events
 /// whose content a later trim has purged, and the other parts of transactions over several keys.
 public final class RestoreGaps {
+    /// The files after the end of a partition in which to look for parts whose other parts are
+    /// erased.
+    private static final int LATE_PAGES_MAX = 2;
+
     private final BackupFolder folder;
     private final RestorePlan plan;
 
@@ -28,7 +34,8 @@ public final class RestoreGaps {
     private final Map<StreamKey, Long> firstVersions = new HashMap<>();
 
     private final Map<TransactionTag, Parts> open = new LinkedHashMap<>();
-    private final Set<Part> withPurged = new LinkedHashSet<>();
+    private final Set<Part> withoutContent = new LinkedHashSet<>();
+    private boolean hasErased;
     private long purgedEvents;
     private String examplePurged = "";
 
@@ -57,7 +64,10 @@ public final class RestoreGaps {
                 progress.accept(transaction.eventCount());
             }
         }
-        gaps.examinePurged();
+        if (gaps.hasErased) {
+            gaps.noteLateParts();
+        }
+        gaps.examineWithoutContent();
         return gaps;
     }
 
@@ -87,59 +97,107 @@ public final class RestoreGaps {
                     Trim.of(transaction).stream(), Trim.firstVersion(transaction), Math::max);
             return;
         }
+        Optional<TransactionTag> tag = LateParts.tagOf(transaction);
+        tag.ifPresent(each -> notePart(each, transaction));
         for (Events event = transaction.events(); event.next(); ) {
-            if (event.isPurged()) {
-                withPurged.add(part);
-            }
-            for (Tag tag : event.tags()) {
-                if (tag.key().equals(TransactionTag.KEY)) {
-                    notePart(
-                            TransactionTag.parse(tag.value()),
-                            transaction.partitionKey(),
-                            event.createdMicros());
-                }
+            if (event.isPurged() || event.isErased()) {
+                withoutContent.add(part);
+                hasErased |= event.isErased();
             }
         }
     }
 
-    private void notePart(TransactionTag tag, String key, long createdMicros) {
-        List<String> keys =
-                open.computeIfAbsent(tag, _ -> new Parts(createdMicros, new ArrayList<>(2))).keys();
-        keys.add(key);
-        if (keys.size() == tag.events()) {
+    private void notePart(TransactionTag tag, Transaction part) {
+        Parts parts =
+                open.computeIfAbsent(tag, _ -> new Parts(createdMicros(part), new ArrayList<>(2)));
+        parts.keys().addAll(keys(part));
+        if (parts.keys().size() >= tag.events()) {
             open.remove(tag);
         }
     }
 
-    /// Reads the purged events again, once all trims are known.
+    private static List<String> keys(Transaction part) {
+        return Collections.nCopies(part.eventCount(), part.partitionKey());
+    }
+
+    private static long createdMicros(Transaction part) {
+        return part.firstEvent().createdMicros();
+    }
+
+    /// Opens the transactions of which only some parts closely follow the end of the plan. The
+    /// others may precede it, and have lost their tags to an erasure.
+    private void noteLateParts() {
+        Map<TransactionTag, Parts> late = new LinkedHashMap<>();
+        for (int partition : plan.lineage().live()) {
+            plan.pagesAfterEnd(partition).stream()
+                    .limit(LATE_PAGES_MAX)
+                    .flatMap(page -> page.get().stream())
+                    .map(each -> Transaction.parse(each.getPayload().asReadOnlyByteBuffer()))
+                    .forEach(part ->
+                            LateParts.tagOf(part)
+                                    .ifPresent(tag ->
+                                            late.computeIfAbsent(
+                                                            tag,
+                                                            _ ->
+                                                                    new Parts(
+                                                                            createdMicros(part),
+                                                                            new ArrayList<>(2)))
+                                                    .keys()
+                                                    .addAll(keys(part))));
+        }
+        late.forEach((tag, parts) -> {
+            if (parts.keys().size() < tag.events()) {
+                open.putIfAbsent(tag, new Parts(parts.createdMicros(), new ArrayList<>(2)));
+            }
+        });
+    }
+
+    /// Reads the purged and erased events again, once all trims are known.
     ///
-    /// A purge removes the tag of a transaction, too. Its parts have the same time, unless their
-    /// writer chose others, so a transaction is not cut if enough purged events have its time.
-    private void examinePurged() {
-        Map<Long, Integer> purgedAt = new HashMap<>();
-        open.values().forEach(parts -> purgedAt.put(parts.createdMicros(), 0));
-        for (Part part : withPurged) {
+    /// They have lost the tag of a transaction, too. Its parts have the same time, unless their
+    /// writer chose others, so a part without tags counts for the transactions with its time.
+    private void examineWithoutContent() {
+        Map<Long, List<Parts>> openAt =
+                open.values().stream().collect(Collectors.groupingBy(Parts::createdMicros));
+        for (Part part : withoutContent) {
             for (Transaction transaction : transactions(part)) {
-                for (Events event = transaction.events(); event.next(); ) {
-                    if (!event.isPurged()) {
-                        continue;
-                    }
-                    purgedAt.computeIfPresent(event.createdMicros(), (_, count) -> count + 1);
-                    StreamKey stream = transaction.streams().get(event.streamPlace());
-                    if (event.version() >= firstVersions.getOrDefault(stream, 0L)
-                            && purgedEvents++ == 0) {
-                        examplePurged =
-                                "version %d of stream '%s'"
-                                        .formatted(event.version(), stream.stream());
+                notePurged(part.partition(), transaction);
+                Events first = transaction.firstEvent();
+                if ((first.isPurged() || first.isErased())
+                        && LateParts.tagOf(transaction).isEmpty()) {
+                    for (Parts parts : openAt.getOrDefault(first.createdMicros(), List.of())) {
+                        parts.keys().addAll(keys(transaction));
                     }
                 }
             }
         }
         open.entrySet()
                 .removeIf(each ->
-                        each.getValue().keys().size()
-                                        + purgedAt.getOrDefault(each.getValue().createdMicros(), 0)
-                                >= each.getKey().events());
+                        each.getValue().keys().isEmpty()
+                                || each.getValue().keys().size() >= each.getKey().events());
+    }
+
+    private void notePurged(int partition, Transaction transaction) {
+        for (Events event = transaction.events(); event.next(); ) {
+            StreamKey stream = transaction.streams().get(event.streamPlace());
+            if (event.isPurged()
+                    && !plan.erasures().known().isDue(partition, event)
+                    && event.version() >= firstVersions.getOrDefault(stream, 0L)
+                    && purgedEvents++ == 0) {
+                examplePurged =
+                        "version %d of stream '%s'".formatted(event.version(), stream.stream());
+            }
+        }
+    }
+
+    /// {@return the cut transaction to which an erased part belongs, judging by its time}
+    Optional<TransactionTag> cutTransactionOf(Transaction erased) {
+        return open.entrySet().stream()
+                .filter(each ->
+                        each.getValue().createdMicros() == createdMicros(erased)
+                                && !each.getValue().keys().contains(erased.partitionKey()))
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     /// {@return the number of events that the plan includes, and that nobody could read}

@@ -11,7 +11,6 @@ import io.ridgeline.api.v1.TimeMark;
 import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.client.Lineage;
 import io.ridgeline.client.Position;
-import io.ridgeline.client.TransactionTag;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,14 +49,29 @@ public final class RestorePlan {
         this.backup = backup;
         this.lastSequences = consistent(backup, wanted);
         // A position identifies all events before it, so the same command resumes the restore.
-        id =
-                UUID.nameUUIDFromBytes(position().toString().getBytes(StandardCharsets.UTF_8))
-                        .toString();
+        // It must not resume one that has copied events before their erasure was known.
+        long erased =
+                lastSequences.entrySet().stream()
+                        .mapToLong(each ->
+                                chain.erasures().known().eventsUpTo(each.getKey(), each.getValue()))
+                        .sum();
+        String name = position() + (erased == 0 ? "" : "/" + erased);
+        id = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
     /// {@return the same plan, with the late parts of the transactions that it cuts}
-    RestorePlan completing(Map<TransactionTag, List<String>> cut) {
-        return new RestorePlan(chain, backup, lastSequences, Completions.find(this, cut));
+    RestorePlan completing(RestoreGaps gaps) {
+        return new RestorePlan(chain, backup, lastSequences, Completions.find(this, gaps));
+    }
+
+    /// {@return the erasures to apply, which include those after the end of the plan}
+    FolderErasures erasures() {
+        return chain.erasures();
+    }
+
+    /// {@return the transactions in a file as they are restored: without erased content}
+    List<StoredTransaction> transactions(int partition, EventFile file) {
+        return erasures().known().apply(partition, chain.folder().transactions(file));
     }
 
     Completions completions() {

@@ -24,7 +24,7 @@ public final class Restorer {
 
     private final RidgelineClient client;
     private final Backups cluster;
-    private final BackupFolder folder;
+
     private final RestorePlan plan;
     private final Lineage lineage;
     private final LineageReplay replay;
@@ -33,10 +33,10 @@ public final class Restorer {
     private final Map<Integer, Long> next = new ConcurrentHashMap<>();
 
     /// @param client a client of the new cluster
-    public Restorer(RidgelineClient client, BackupFolder folder, RestorePlan plan) {
+    public Restorer(RidgelineClient client, RestorePlan plan) {
         this.client = client;
         this.cluster = client.backups();
-        this.folder = folder;
+
         this.plan = plan;
         this.lineage = plan.lineage();
         this.replay = new LineageReplay(client.operations(), lineage);
@@ -131,7 +131,7 @@ public final class Restorer {
         List<StoredTransaction> page = new ArrayList<>();
         long bytes = 0;
         for (EventFile file : plan.files(partition, fromSequence)) {
-            for (StoredTransaction each : folder.transactions(file)) {
+            for (StoredTransaction each : plan.transactions(partition, file)) {
                 if (each.getFirstSequence() < fromSequence
                         || each.getLastSequence() > lastSequence) {
                     continue;

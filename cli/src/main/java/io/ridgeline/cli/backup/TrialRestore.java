@@ -26,19 +26,18 @@ final class TrialRestore {
 
     /// @param parent the folder below which the node keeps its data
     /// @throws BackupException if the restore fails, or its result differs
-    static void run(BackupFolder folder, RestorePlan plan, Path parent, Progress progress)
-            throws IOException {
+    static void run(RestorePlan plan, Path parent, Progress progress) throws IOException {
         try (TemporaryNode node = new TemporaryNode(parent, plan.lineage().founding().size());
                 RidgelineClient client = node.connect()) {
             try {
                 progress.next("events restored");
-                Restorer restorer = new Restorer(client, folder, plan);
+                Restorer restorer = new Restorer(client, plan);
                 restorer.check();
                 restorer.restore(progress::add);
                 progress.next("events compared");
                 PartitionTasks.run(
                         plan.lineage().partitions(),
-                        each -> compare(client.backups(), folder, plan, each, progress::add));
+                        each -> compare(client.backups(), plan, each, progress::add));
             } catch (RidgelineException e) {
                 throw node.failure("has failed (" + e.getMessage() + ")");
             }
@@ -46,11 +45,8 @@ final class TrialRestore {
     }
 
     private static void compare(
-            Backups node,
-            BackupFolder folder,
-            RestorePlan plan,
-            int partition,
-            LongConsumer progress) {
+            Backups node, RestorePlan plan, int partition, LongConsumer progress) {
+
         BackupPoint point = node.point(partition);
         long last = plan.lastSequence(partition);
         long lastWithLateParts = last + plan.completions().events(partition);
@@ -66,7 +62,7 @@ final class TrialRestore {
         }
         Restored restored = new Restored(node, point, lastWithLateParts);
         for (EventFile file : plan.files(partition, 0)) {
-            for (StoredTransaction saved : folder.transactions(file)) {
+            for (StoredTransaction saved : plan.transactions(partition, file)) {
                 if (saved.getLastSequence() <= last) {
                     progress.accept(restored.expect(saved.getPayload()));
                 }

@@ -6,13 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ridgeline.api.v1.BackupManifest;
 import io.ridgeline.api.v1.BackupPoint;
 import io.ridgeline.api.v1.PartitionIncrement;
-import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.api.v1.TransactionPage;
 import io.ridgeline.cli.backup.FileCodec.Format;
-import io.ridgeline.cli.backup.store.BackupStore;
 import io.ridgeline.cli.backup.store.LocalStore;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -25,9 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PrunePlanTest {
     @TempDir Path root;
-
-    /// Stands for the end of the process.
-    private static final class Killed extends RuntimeException {}
 
     /// Creates a backup for each letter: F is full, i incremental, and o full without commit times.
     /// Backup N is from second 10 N, and has N events.
@@ -43,7 +37,7 @@ class PrunePlanTest {
                             .addAllTransactions(
                                     LongStream.range(isFull ? 0 : number - 1, number)
                                             .mapToObj(each ->
-                                                    StoredTransaction.newBuilder()
+                                                    BackupWriterTest.stored(0, false).toBuilder()
                                                             .setFirstSequence(each)
                                                             .setLastSequence(each)
                                                             .build())
@@ -120,14 +114,18 @@ class PrunePlanTest {
             plan(create(path, "FFiiFi"), 20).execute();
             List<String> changes = new ArrayList<>();
             try {
-                plan(new BackupFolder(dyingAfter(steps, new LocalStore(path), changes), null), 55)
+                plan(
+                                new BackupFolder(
+                                        DyingStore.after(steps, new LocalStore(path), changes),
+                                        null),
+                                55)
                         .execute();
                 wasKilled = false;
                 assertThat(changes)
                         .as("the marker is durable first")
                         .startsWith("write", "sync", "delete")
                         .hasSizeGreaterThan(12);
-            } catch (Killed _) {
+            } catch (DyingStore.Killed _) {
                 // Checked below.
             }
 
@@ -149,22 +147,6 @@ class PrunePlanTest {
                             "backup-000007",
                             "backup-000007.complete");
         }
-    }
-
-    private static BackupStore dyingAfter(int steps, BackupStore store, List<String> changes) {
-        return (BackupStore)
-                Proxy.newProxyInstance(
-                        BackupStore.class.getClassLoader(),
-                        new Class<?>[] {BackupStore.class},
-                        (_, method, arguments) -> {
-                            if (method.getName().matches("write|sync|delete")) {
-                                if (changes.size() == steps) {
-                                    throw new Killed();
-                                }
-                                changes.add(method.getName());
-                            }
-                            return method.invoke(store, arguments);
-                        });
     }
 
     @Test

@@ -21,8 +21,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,7 +113,7 @@ class RestoreGapsTest {
         RestorePlan plan = RestorePlan.toPosition(new BackupChain(folder), Position.parse("0:0:4"));
         TransactionTag whole = TransactionTag.parse("whole/2/2");
 
-        RestorePlan completed = plan.completing(upTo(4).cutTransactions());
+        RestorePlan completed = plan.completing(upTo(4));
 
         assertThat(completed.completions().completed()).containsExactly(whole);
         assertThat(completed.events()).isEqualTo(6);
@@ -130,11 +130,13 @@ class RestoreGapsTest {
 
         LateParts picker = new LateParts();
         assertThat(
-                        List.of(
-                                picker.accept(page.getTransactions(0)),
-                                picker.accept(page.getTransactions(1)),
-                                picker.accept(page.getTransactions(5))))
-                .containsExactly(Optional.empty(), Optional.empty(), Optional.of(whole));
+                        IntStream.of(0, 1, 5)
+                                .mapToObj(page::getTransactions)
+                                .map(each ->
+                                        picker.accept(
+                                                Transaction.parse(
+                                                        each.getPayload().asReadOnlyByteBuffer()))))
+                .containsExactly(false, false, true);
     }
 
     @Test

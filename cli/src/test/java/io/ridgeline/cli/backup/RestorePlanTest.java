@@ -11,7 +11,6 @@ import io.ridgeline.api.v1.BeginRestoreRequest;
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.PartitionIncrement;
 import io.ridgeline.api.v1.SkipRecord;
-import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.api.v1.TimeMark;
 import io.ridgeline.api.v1.TimeMarkPage;
 import io.ridgeline.api.v1.TransactionPage;
@@ -264,7 +263,7 @@ class RestorePlanTest {
         TransactionPage page =
                 TransactionPage.newBuilder()
                         .addTransactions(
-                                StoredTransaction.newBuilder()
+                                BackupWriterTest.stored(0, false).toBuilder()
                                         .setFirstSequence(first)
                                         .setLastSequence(first + 9))
                         .build();

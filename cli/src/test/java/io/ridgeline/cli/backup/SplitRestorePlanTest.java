@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ridgeline.api.v1.BackupManifest;
 import io.ridgeline.api.v1.BackupPoint;
 import io.ridgeline.api.v1.PartitionIncrement;
-import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.api.v1.TimeMark;
 import io.ridgeline.api.v1.TimeMarkPage;
 import io.ridgeline.api.v1.TransactionPage;
@@ -111,7 +110,7 @@ class SplitRestorePlanTest {
         LongStream.rangeClosed(0, point.getLastSequence())
                 .forEach(each ->
                         events.addTransactions(
-                                StoredTransaction.newBuilder()
+                                BackupWriterTest.stored(0, false).toBuilder()
                                         .setFirstSequence(each)
                                         .setLastSequence(each)));
         TransactionPage page = events.build();

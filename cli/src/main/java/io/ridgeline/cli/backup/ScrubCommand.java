@@ -1,0 +1,166 @@
+package io.ridgeline.cli.backup;
+
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.v1.BackupPoint;
+import io.ridgeline.api.v1.PartitionIncrement;
+import io.ridgeline.api.v1.StoredTransaction;
+import io.ridgeline.cli.command.ConsentOption;
+import io.ridgeline.cli.command.ServerOptions;
+import io.ridgeline.cli.output.CommandTally;
+import io.ridgeline.cli.output.Progress;
+import io.ridgeline.client.RidgelineClient;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "scrub",
+        description = "Remove the content of erased events from all backups in a folder.",
+        footer = {
+            "",
+            "First adds a backup, so that the folder knows of all erasures. If it is interrupted, the folder stays restorable; repeat it."
+        })
+final class ScrubCommand extends BackupSubcommand {
+    private static final List<String> OUT_OF_REACH =
+            List.of(
+                    "copies and snapshots of this folder, and folders of other clusters, such as the one that this cluster was restored from",
+                    "earlier versions of objects, if an S3 bucket keeps them",
+                    "free blocks of the file system",
+                    "events that no erasure names: those that a recovery had given up, and trimmed ones whose tags the cluster had lost",
+                    "stream names, partition keys and event types");
+
+    @Mixin ServerOptions server = new ServerOptions();
+    @Mixin ConsentOption consent = new ConsentOption();
+
+    @Option(
+            names = "--offline",
+            description =
+                    "Add no backup, and apply only the erasures that the folder knows of. Needs no cluster.")
+    boolean isOffline;
+
+    @Option(names = "--dry-run", description = "Change nothing; print what would happen.")
+    boolean dryRun;
+
+    @Override
+    void run(BackupFolder folder, Progress progress) throws IOException {
+        // The lock would create a folder whose name is mistyped.
+        if (isOffline || dryRun || folder.lastNumber() == 0) {
+            var _ = new BackupChain(folder).newest();
+        }
+        try (RidgelineClient client = isOffline ? null : server.connectPatiently(terminal());
+                Closeable _ = dryRun ? null : folder.lock()) {
+            scrub(client, folder, progress);
+        }
+    }
+
+    private void scrub(@Nullable RidgelineClient client, BackupFolder folder, Progress progress)
+            throws IOException {
+        if (client != null && !dryRun) {
+            BackupWriter.addIncrement(client, folder, counter(progress));
+        }
+        BackupChain chain = new BackupChain(folder);
+        FolderErasures erasures = chain.erasures();
+        if (client != null && dryRun) {
+            addUnsaved(client, chain, erasures.known());
+        }
+        progress.next("files checked");
+        Scrub.Result result =
+                new Scrub(chain, erasures.known(), dryRun, Scrub.STEP_BYTES).run(progress::add);
+        progress.close();
+        CommandTally tally =
+                CommandTally.of(
+                        result.tally().what(),
+                        result.tally().expected(),
+                        Stream.of(
+                                        erasures.unreadable(),
+                                        result.tally().notDone(),
+                                        unfinished(chain))
+                                .flatMap(List::stream)
+                                .toList());
+        consent.require(tally, terminal());
+        print(chain.newest(), erasures.known().events(), result, tally);
+    }
+
+    /// {@return the problems that a scrub with the cluster and the lock would have solved}
+    private List<CommandTally.Shortfall> unfinished(BackupChain chain) throws IOException {
+        return Stream.concat(
+                        chain
+                                .incomplete()
+                                .filter(_ -> isOffline)
+                                .map(problem -> "later erasures may be unknown: " + problem)
+                                .stream(),
+                        chain.folder().hasUnfinishedScrub()
+                                ? Stream.of(
+                                        "a scrub is running or was interrupted, and the files that it replaces still exist; repeat it")
+                                : Stream.empty())
+                .map(problem -> new CommandTally.Shortfall(0, problem))
+                .toList();
+    }
+
+    /// Reads the transactions that the next backup would save, for their erasures.
+    private static void addUnsaved(
+            RidgelineClient client, BackupChain chain, KnownErasures erasures) {
+        Backup newest = chain.newest();
+        for (BackupPoint point : BackupCut.of(client).values()) {
+            BackupWriter.requireSameCluster(chain.folder(), newest, point);
+            long next =
+                    newest.increment(point.getPartition())
+                            .map(PartitionIncrement::getPoint)
+                            .map(saved ->
+                                    1
+                                            + Math.min(
+                                                    saved.getLastSequence(),
+                                                    Backup.lastSharedSequence(
+                                                            point,
+                                                            saved.getCluster(),
+                                                            saved.getHistory())))
+                            .orElse(0L);
+            while (next <= point.getLastSequence()) {
+                List<StoredTransaction> page =
+                        client.backups().read(point, next, point.getLastSequence());
+                erasures.add(point.getPartition(), page);
+                next = page.getLast().getLastSequence() + 1;
+            }
+        }
+    }
+
+    private void print(Backup newest, long erasedEvents, Scrub.Result result, CommandTally tally) {
+        if (common.json) {
+            printJson(
+                    new JsonFields()
+                            .put("dryRun", dryRun)
+                            .put("backup", newest.number())
+                            .put("time", newest.time())
+                            .put("erasedEvents", erasedEvents)
+                            .put("scrubbedEvents", result.scrubbedEvents())
+                            .put("rewrittenFiles", result.rewrittenFiles())
+                            .put("deletedFiles", result.deletedFiles())
+                            .put("outOfReach", OUT_OF_REACH)
+                            .putAll(tally.fields()));
+            return;
+        }
+        printLine(
+                "%,d events were erased up to %s"
+                        .formatted(
+                                erasedEvents,
+                                dryRun && !isOffline
+                                        ? "now"
+                                        : "backup %d of %s"
+                                                .formatted(newest.number(), newest.time())));
+        printLine(
+                (dryRun
+                                ? "would remove %,d copies of them from %,d files, and delete %,d files of interrupted commands"
+                                : "removed %,d copies of them from %,d files, and deleted %,d files of interrupted commands")
+                        .formatted(
+                                result.scrubbedEvents(),
+                                result.rewrittenFiles(),
+                                result.deletedFiles()));
+        printLine("out of reach:");
+        OUT_OF_REACH.forEach(place -> printLine("  " + place));
+    }
+}
