@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,20 @@ public abstract class DurableStorageContract extends EventStorageContract {
 
     /// Deletes all data while the storage is closed.
     protected abstract void deleteAll(Path dataFolder) throws Exception;
+
+    /// {@return whether the stored data has some bytes anywhere, while the storage is closed} By
+    /// default, this searches all files in the data folder.
+    protected boolean isStored(Path dataFolder, byte[] bytes) throws Exception {
+        String wanted = new String(bytes, StandardCharsets.ISO_8859_1);
+        try (Stream<Path> paths = Files.walk(dataFolder)) {
+            for (Path file : paths.filter(Files::isRegularFile).toList()) {
+                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(wanted)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
 
     private void reopen() {
         storage.close();
@@ -159,6 +174,168 @@ public abstract class DurableStorageContract extends EventStorageContract {
             persist();
             assertThat(TestEntries.bytes(all())).containsAll(TestEntries.bytes(copies));
             assertThat(search(List.of(), List.of(RARE), -1).sequences()).contains(1L);
+        }
+    }
+
+    @Nested
+    class Destruction {
+        private void assertSecretIsGone() throws Exception {
+            boolean canErase = bucket.canErase();
+            storage.close();
+            if (canErase) {
+                assertThat(isStored(data, SECRET.getBytes(StandardCharsets.UTF_8))).isFalse();
+            }
+            open();
+        }
+
+        private void assertVerified() {
+            storage.close();
+            assertThat(provider().verify(context()).problems()).isEmpty();
+            open();
+        }
+
+        @Test
+        void leavesNoCopyAndNoChecksum() throws Exception {
+            List<Entry> written = new ArrayList<>();
+            written.add(nextLocks(SECRET));
+            log.append(written.getLast());
+            written.add(appendTexts(SECRET, "a"));
+            appendTexts(SECRET);
+            bucket.sync();
+            log.truncateAfter(2);
+            written.add(TestEntries.append(log, P, 2, EntryKind.EPOCH_START, "x"));
+            for (int i = 0; i < 1_000; i++) {
+                written.add(appendTexts("b"));
+            }
+            persist();
+            written.add(appendTexts(SECRET));
+            appendErasure(0, 1_002);
+            storage.close();
+            assertThat(isStored(data, SECRET.getBytes(StandardCharsets.UTF_8))).isTrue();
+            open();
+            confirmAll();
+            destroy();
+            assertSecretIsGone();
+            boolean canErase = bucket.canErase();
+            storage.close();
+            byte[] checksum = ByteBuffer.allocate(4).putInt(written.get(1).checksum()).array();
+            assertThat(canErase && isStored(data, checksum)).isFalse();
+            assertVerified();
+            destroy();
+            assertErased(written);
+        }
+
+        @Test
+        void includesTheCopyInAFormattedLog() throws Exception {
+            Entry entry = appendTexts(SECRET);
+            persist();
+            log.format();
+            log.append(erasedCopy(entry, 0));
+            appendErasure(0);
+            destroy();
+            assertSecretIsGone();
+            assertVerified();
+        }
+
+        @Test
+        void ofARemovedLogLeavesNothingHoweverSmallItIs() throws Exception {
+            PartitionLog other = bucket.open(Q);
+            other.append(
+                    TestEntries.next(
+                            other,
+                            Q,
+                            1,
+                            SECRET,
+                            List.of(TestEntries.eventWithText(TestEntries.id(0), SECRET, SECRET))));
+            other.confirm(other.state().last());
+            List<Entry> written = new ArrayList<>();
+            for (int i = 0; i < 1_000; i++) {
+                written.add(appendTexts("b"));
+            }
+            persist();
+            TestEntries.append(bucket.open(Q), Q, 1, EntryKind.LOCKS, SECRET);
+            bucket.remove(Q);
+            assertThat(bucket.eraseRemoved()).isFalse();
+            bucket.sync();
+            maintainUntil(() -> bucket.eraseRemoved() == bucket.canErase());
+            assertSecretIsGone();
+            assertVerified();
+            assertThat(TestEntries.bytes(all())).isEqualTo(TestEntries.bytes(written));
+            assertThat(search(List.of("T"), List.of(), -1).sequences()).hasSize(1_000);
+        }
+
+        @Test
+        void doesNotPreventRepairsInEitherDirection() throws Exception {
+            List<Entry> damaged = new ArrayList<>();
+            List<Entry> copies = new ArrayList<>();
+            List<Long> sequences = new ArrayList<>();
+            List<Supplier<Entry>> kinds =
+                    List.of(
+                            () -> nextWithTexts(SECRET, "a"),
+                            () -> nextLocks(SECRET + " and more"),
+                            () ->
+                                    TestEntries.next(
+                                            log,
+                                            P,
+                                            1,
+                                            KEY,
+                                            List.of(
+                                                    event("s", "T", List.of(), 0),
+                                                    event("s", "T", List.of(), 9))));
+            for (Supplier<Entry> kind : kinds) {
+                for (boolean isCopyErased : List.of(true, false)) {
+                    Entry full = kind.get();
+                    sequences.add(log.state().nextSequence());
+                    Entry erasedForm = erasedCopy(full, sequences.getLast());
+                    damaged.add(isCopyErased ? full : erasedForm);
+                    copies.add(isCopyErased ? erasedForm : full);
+                    log.append(damaged.getLast());
+                    appendTexts("b");
+                    bucket.sync();
+                }
+            }
+            for (int i = 0; i < 1_000; i++) {
+                appendTexts("b");
+            }
+            appendErasure(sequences.stream().mapToLong(Long::longValue).toArray());
+            persist();
+            storage.close();
+            for (Entry entry : damaged) {
+                damage(data, entry.encoded());
+            }
+            open();
+            log.erase(erased);
+            for (Entry copy : copies) {
+                assertThat(kindThrownBy(() -> log.reader().entries(copy.index(), copy.index(), 1)))
+                        .isEqualTo(Kind.DAMAGED);
+                assertThat(log.erasedIndex()).isZero();
+                assertThat(log.repair(copy)).as("repair of %s", copy).isTrue();
+            }
+            bucket.sync();
+            destroy();
+            assertSecretIsGone();
+            assertThat(TestEntries.bytes(all().stream().map(erased::apply).toList()))
+                    .containsAll(TestEntries.bytes(copies.stream().map(erased::apply).toList()));
+        }
+
+        @Test
+        void isNotUndoneByARepair() throws Exception {
+            Entry full = nextWithTexts(SECRET, "a");
+            Entry stored = erasedCopy(full, 0);
+            log.append(stored);
+            for (int i = 0; i < 1_000; i++) {
+                appendTexts("b");
+            }
+            appendErasure(0);
+            destroy();
+            persist();
+            storage.close();
+            damage(data, stored.encoded());
+            open();
+            assertThat(log.repair(full)).isTrue();
+            bucket.sync();
+            destroy();
+            assertSecretIsGone();
         }
     }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /// Tests the contract of [io.ridgeline.spi.storage.EventStorage] as far as it applies to every
 /// storage. To test a plugin, extend this class, name the provider, and measure its space. If its
 /// data survives the end of the process, extend [DurableStorageContract] instead.
-public abstract non-sealed class EventStorageContract extends StorageSearchContract {
+public abstract non-sealed class EventStorageContract extends StorageErasureContract {
 
     /// For subclasses.
     protected EventStorageContract() {}

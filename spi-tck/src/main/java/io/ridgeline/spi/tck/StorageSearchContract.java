@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /// The part of [EventStorageContract] about searches, trims and purged entries.
 public abstract sealed class StorageSearchContract extends StorageReadContract
-        permits EventStorageContract {
+        permits StorageErasureContract {
     static final String KEY = "k";
     static final Tag RARE = new Tag("kind", "rare");
     static final Tag COMMON = new Tag("kind", "common");

@@ -1,6 +1,7 @@
 package io.ridgeline.spi.tck;
 
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Tag;
@@ -9,6 +10,7 @@ import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.LogPosition;
+import io.ridgeline.spi.storage.LogState;
 import io.ridgeline.spi.storage.PartitionLog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +19,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /// Creates valid events and entries for tests, as a coordinator would.
@@ -71,6 +75,35 @@ public final class TestEntries {
         Trim.assign(transaction, firstVersion);
         return Entry.of(
                 partition, new LogPosition(log.state().last().index() + 1, epoch), transaction);
+    }
+
+    /// {@return an entry with an erasure of some events and of all earlier locks, which can be
+    /// appended to a log next}
+    public static Entry erasure(
+            PartitionLog log, PartitionId partition, long epoch, long... sequences) {
+        LogState state = log.state();
+        long number = log.lastVersion(Erasure.STREAM) + 1;
+        SortedMap<Long, UUID> events = new TreeMap<>();
+        Arrays.stream(sequences).forEach(sequence -> events.put(sequence, id(sequence)));
+        Transaction transaction =
+                new Erasure(0, number, state.last().index(), events)
+                        .toTransaction(new UUID(epoch, state.nextSequence()), 0);
+        transaction.assign(state.nextSequence(), new long[] {number});
+        return Entry.of(partition, new LogPosition(state.last().index() + 1, epoch), transaction);
+    }
+
+    /// {@return an event that has a text as the value of a tag, in its metadata, and in its data}
+    public static NewEvent eventWithText(UUID id, String stream, String text) {
+        return new NewEvent(
+                id,
+                stream,
+                "T",
+                "",
+                0,
+                0,
+                List.of(new Tag("person", text)),
+                StandardCharsets.UTF_8.encode("by " + text),
+                StandardCharsets.UTF_8.encode(text.repeat(8)));
     }
 
     /// {@return the event id for a number, which is always the same}

@@ -116,6 +116,18 @@ public final class ErasedEntries {
                 .filter(erased -> !erased.equals(entry));
     }
 
+    /// {@return an entry without any content of clients; empty if it has none} For stored entries
+    /// that can never be part of the log again, such as truncated ones. It is never longer.
+    public static Optional<Entry> emptied(Entry entry) {
+        if (entry.kind() == EntryKind.LOCKS && entry.payload().hasRemaining()) {
+            return Optional.of(entry.erased(NOTHING, 0));
+        } else if (entry.kind() != EntryKind.TRANSACTION) {
+            return Optional.empty();
+        }
+        return Optional.of(eraseEvents(entry, Events::hasContent))
+                .filter(erased -> !erased.equals(entry));
+    }
+
     private Entry erase(Entry entry, Predicate<Events> isWanted) {
         if (entry.kind() == EntryKind.LOCKS) {
             return entry.index() > lastLocksIndex || entry.isErased()
@@ -124,8 +136,12 @@ public final class ErasedEntries {
         } else if (entry.kind() != EntryKind.TRANSACTION || !containsAny(entry.transaction())) {
             return entry;
         }
-        Predicate<Events> isDue =
-                event -> contains(event.sequence()) && !event.isErased() && isWanted.test(event);
+        return eraseEvents(
+                entry,
+                event -> contains(event.sequence()) && !event.isErased() && isWanted.test(event));
+    }
+
+    private static Entry eraseEvents(Entry entry, Predicate<Events> isDue) {
         for (Events event = entry.transaction().events(); event.next(); ) {
             if (isDue.test(event)) {
                 return entry.erased(entry.transaction().erasedPayload(isDue), 0);

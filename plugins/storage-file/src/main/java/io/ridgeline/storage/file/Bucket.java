@@ -2,6 +2,7 @@ package io.ridgeline.storage.file;
 
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.LogBucket;
@@ -29,6 +30,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +54,8 @@ final class Bucket implements LogBucket {
     private final IndexCompactor compactor;
     private final TrimmedSpace trimmedSpace;
     private final SegmentCompactor segmentCompactor;
+    private final ErasureProgress erasureProgress;
+    private final BucketEraser eraser;
     private final Maintenance maintenance;
     private final Watermarks watermarks;
     private final NavigableMap<PartitionId, Log> logs = new TreeMap<>();
@@ -119,7 +124,25 @@ final class Bucket implements LogBucket {
         this.segmentCompactor =
                 new SegmentCompactor(
                         folder, segments, trimmedSpace, () -> Location.segment(syncedEnd));
-        this.maintenance = new Maintenance(folder, preallocator, compactor, segmentCompactor);
+        // Fair, so that the owner waits for one step at most.
+        Lock indexLock = new ReentrantLock(true);
+        this.erasureProgress = new ErasureProgress(folder);
+        this.eraser =
+                new BucketEraser(
+                        new ErasureJob.Parts(
+                                folder,
+                                segments,
+                                entries,
+                                index,
+                                compactor,
+                                indexLock,
+                                erasureProgress,
+                                () -> syncedEnd,
+                                segmentCompactor::sizeChanged),
+                        this::indexIsDamaged);
+        this.maintenance =
+                new Maintenance(
+                        folder, preallocator, compactor, segmentCompactor, eraser, indexLock);
         this.watermarks = new Watermarks(folder.disk(), folder.path(), watermarkChange);
         reserveLogIds(manifest.dropped().ids().length());
     }
@@ -190,6 +213,10 @@ final class Bucket implements LogBucket {
     }
 
     private static int formatVersionOf(Entry entry) {
+        if (entry.isErased()
+                || (entry.kind() == EntryKind.TRIM && Erasure.isIn(entry.transaction()))) {
+            return FileStorage.ERASED_FORMAT_VERSION;
+        }
         if (entry.hasEvents() && entry.transaction().commitTime() != 0) {
             return FileStorage.TIMED_FORMAT_VERSION;
         }
@@ -281,6 +308,36 @@ final class Bucket implements LogBucket {
         logDropped();
     }
 
+    @Override
+    public boolean canErase() {
+        return true;
+    }
+
+    @Override
+    public boolean eraseRemoved() {
+        return eraser.eraseRemoved(unusedLogIds());
+    }
+
+    /// Notes that a log has further erasures.
+    void erasuresChanged() {
+        eraser.erasuresChanged();
+    }
+
+    /// {@return the last erasure of a log whose content is destroyed}
+    long erasedIndex(int logId) {
+        return erasureProgress.state().erased(logId).lastIndex();
+    }
+
+    /// Lets the next erasure look for the damaged original of an entry that is about to be
+    /// repaired.
+    void beforeRepair(Log log) {
+        try {
+            erasureProgress.beforeRepair(log.logId(), log.erased().lastIndex());
+        } catch (IOException e) {
+            throw fail(e);
+        }
+    }
+
     /// Notes that a log was removed or formatted.
     void logDropped() {
         hasDroppedLog = true;
@@ -316,12 +373,16 @@ final class Bucket implements LogBucket {
     /// Begins a new segment, whose header has the state of all partitions.
     void beginSegment() {
         try {
-            writer.beginNextSegment(0);
-            writer.put(Records.padding(Records.HEADER_BYTES), false);
-            writer.flush();
+            roll();
         } catch (IOException e) {
             throw fail(e);
         }
+    }
+
+    private void roll() throws IOException {
+        writer.beginNextSegment(0);
+        writer.put(Records.padding(Records.HEADER_BYTES), false);
+        writer.flush();
     }
 
     @Override
@@ -351,6 +412,9 @@ final class Bucket implements LogBucket {
         if (closed || failure != null) {
             return false;
         }
+        if (!isDirty()) {
+            serveEraser();
+        }
         boolean isIdle = maintainedBatch == writer.batchNumber();
         if (!writer.isDirty()) {
             if (isIdle) {
@@ -365,6 +429,22 @@ final class Bucket implements LogBucket {
             maintainedBatch = writer.batchNumber();
         }
         return maintenance.step() || !isIdle;
+    }
+
+    /// Hands new erasures to the background, and ends the open segment if it must be rewritten.
+    private void serveEraser() {
+        if (eraser.wantsRequest()) {
+            eraser.submit(logs.values(), unusedLogIds(), Location.segment(syncedEnd));
+        } else if (eraser.takeRoll(Location.segment(syncedEnd))) {
+            try {
+                roll();
+                sync();
+            } catch (Disk.FullException e) {
+                // Nothing has changed, and the eraser asks again.
+            } catch (IOException e) {
+                throw fail(e);
+            }
+        }
     }
 
     /// Writes a mark, which proves that the last batch is durable, and saves the watermarks. Under
@@ -472,6 +552,11 @@ final class Bucket implements LogBucket {
         syncedEnd = knownSyncedEnd;
         return new TailRewriter(
                 folder, options.segmentBytes(), writer, preallocator, end, hasDiskFailed);
+    }
+
+    /// Lets erasures check everything again, since the recovery drops, copies or replaces entries.
+    void forgetErasures() throws IOException {
+        erasureProgress.clear();
     }
 
     /// Ends the recovery of the logs: all their entries are durable.

@@ -56,6 +56,11 @@ final class EntryReader {
         return repairs.containsKey(entryRef);
     }
 
+    /// {@return the new location of an entry; null unless it was repaired}
+    @Nullable EntryLocation repair(long entryRef) {
+        return repairs.get(entryRef);
+    }
+
     List<EntryLocation> repairs() {
         return List.copyOf(repairs.values());
     }
@@ -210,8 +215,8 @@ final class EntryReader {
             if (entry.lengthBytes() == length) {
                 return entry;
             }
-            // Purged after it was indexed. A copy does not keep the padding after it in memory.
-            return entry.isPurged() && entry.lengthBytes() < length
+            // Shortened after it was indexed. A copy does not keep the padding after it in memory.
+            return (entry.isPurged() || entry.isErased()) && entry.lengthBytes() < length
                     ? Entry.decode(
                             ByteBuffer.allocate(entry.lengthBytes()).put(entry.encoded()).flip())
                     : null;

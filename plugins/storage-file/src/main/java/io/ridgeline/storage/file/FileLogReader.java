@@ -17,8 +17,10 @@ import io.ridgeline.spi.storage.support.KnownDamage;
 import io.ridgeline.spi.storage.support.SearchPlan;
 import io.ridgeline.storage.file.index.DamagedIndexException;
 import io.ridgeline.storage.file.index.EntryLocations;
+import io.ridgeline.storage.file.index.EntryRef;
 import io.ridgeline.storage.file.index.PartitionIndex;
 import io.ridgeline.storage.file.index.Postings;
+import io.ridgeline.storage.file.manifest.EntryLocation;
 import io.ridgeline.storage.file.segment.Location;
 import java.util.List;
 import java.util.Optional;
@@ -262,6 +264,62 @@ final class FileLogReader implements LogReader {
     /// {@return the segment of an entry, which must exist}
     long segmentOf(long entryIndex) {
         return query(() -> Location.segment(locate(entryIndex).location(0)));
+    }
+
+    // Queries for erasures.
+
+    /// {@return the locations of the first entries in a range}
+    EntryLocations locate(long firstIndex, long lastIndex, int bytesMax) {
+        EntryLocations locations = new EntryLocations(bytesMax);
+        return query(() -> {
+            index.findEntries(firstIndex, lastIndex, locations);
+            return locations;
+        });
+    }
+
+    /// {@return the location of an entry, which must exist, and that of its repair if it has one}
+    List<Long> locationsOf(long entryIndex) {
+        long location = query(() -> locate(entryIndex).location(0));
+        @Nullable EntryLocation repair = entries.repair(EntryRef.of(index.logId(), entryIndex));
+        return repair == null ? List.of(location) : List.of(location, repair.location());
+    }
+
+    /// {@return a synced entry, as the disk has it}
+    ///
+    /// @throws StorageException of kind `DAMAGED`, or `REMOVED` if it was truncated
+    Entry storedEntry(long entryIndex) {
+        index.evictRange(entryIndex, entryIndex, bucket.syncedEnd());
+        List<Entry> found = entries(entryIndex, entryIndex, 1);
+        if (found.isEmpty()) {
+            throw new StorageException(
+                    StorageException.Kind.REMOVED,
+                    "partition " + partition + " has no entry " + entryIndex);
+        }
+        return found.getFirst();
+    }
+
+    /// {@return the entry with an event, which must exist}
+    long indexOfEvent(long sequence) {
+        EntryLocations location = new EntryLocations(1);
+        return query(() -> {
+            index.findTransactions(sequence, Direction.FORWARD, Long.MAX_VALUE, location);
+            return location.index(0);
+        });
+    }
+
+    /// {@return the last entry up to an index that may have locks; −1 if there is none}
+    long previousLocks(long lastIndex) {
+        return query(() -> index.searches().lastLocks(lastIndex));
+    }
+
+    /// {@return whether an entry is in no sorted run yet}
+    boolean isInMemory(long entryIndex) {
+        return entryIndex >= index.firstIndexInMemory();
+    }
+
+    /// {@return the first entry whose location is unknown; −1 if there is none}
+    long firstMissing() {
+        return index.nextMissing(0);
     }
 
     // Queries by event id.

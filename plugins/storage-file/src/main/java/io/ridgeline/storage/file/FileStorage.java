@@ -48,6 +48,9 @@ public final class FileStorage implements EventStorage {
     /// The version from the first transaction with a commit time on, likewise.
     static final int TIMED_FORMAT_VERSION = 5;
 
+    /// The version from the first erasure or erased entry on.
+    static final int ERASED_FORMAT_VERSION = 6;
+
     private static final int VALUE_BYTES_MAX = 1 << 20;
     private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,64}");
 
@@ -161,11 +164,11 @@ public final class FileStorage implements EventStorage {
             }
             return;
         }
-        if (format.getInt(0) < FORMAT_VERSION || format.getInt(0) > TIMED_FORMAT_VERSION) {
+        if (format.getInt(0) < FORMAT_VERSION || format.getInt(0) > ERASED_FORMAT_VERSION) {
             throw new StorageException(
                     Kind.UNKNOWN_VERSION,
                     "the data has format version %d, but this version of Ridgeline reads only %d to %d"
-                            .formatted(format.getInt(0), FORMAT_VERSION, TIMED_FORMAT_VERSION));
+                            .formatted(format.getInt(0), FORMAT_VERSION, ERASED_FORMAT_VERSION));
         }
     }
 

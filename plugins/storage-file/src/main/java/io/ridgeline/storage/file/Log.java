@@ -5,6 +5,7 @@ import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
+import io.ridgeline.spi.storage.ErasedEntries;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
@@ -44,6 +45,7 @@ final class Log implements PartitionLog {
     private LogPosition last = LogPosition.NONE;
     private LogPosition durable = LogPosition.NONE;
     private LogPosition watermark = LogPosition.NONE;
+    private ErasedEntries erased = ErasedEntries.NONE;
 
     Log(
             PartitionId partition,
@@ -244,6 +246,7 @@ final class Log implements PartitionLog {
         hardState = HardState.initial(bucket.self());
         last = LogPosition.NONE;
         durable = LogPosition.NONE;
+        erased = ErasedEntries.NONE;
         watermark = LogPosition.NONE;
         damage.clear();
     }
@@ -256,9 +259,26 @@ final class Log implements PartitionLog {
                 || !reader.canRepair(entry)) {
             return false;
         }
-        long location = bucket.putClientEntry(this, entry);
-        applyRepair(entry, location);
+        bucket.beforeRepair(this);
+        Entry stored = erased.replacement(entry).orElse(entry);
+        applyRepair(stored, bucket.putClientEntry(this, stored));
         return true;
+    }
+
+    @Override
+    public void erase(ErasedEntries all) {
+
+        erased = all;
+        bucket.erasuresChanged();
+    }
+
+    ErasedEntries erased() {
+        return erased;
+    }
+
+    @Override
+    public long erasedIndex() {
+        return bucket.erasedIndex(logId());
     }
 
     /// Sets the new location of an entry that was damaged.

@@ -224,6 +224,8 @@ final class LogWriter implements AutoCloseable {
     private void beginSegment(int recordBytes) throws IOException {
         int needed = reserve.segmentHeaderBytes() + recordBytes + 3 * PAGE;
         OpenSegment next = preallocator.take(Math.max(needed, reserve.segmentBytesMin()));
+        // A chain of checksums that left its segment would outlive an erasure, and confirm guesses.
+        previousBatch = 0;
         header =
                 headers.header(
                                 next.segment(),

@@ -7,13 +7,13 @@ import io.ridgeline.storage.file.index.IndexCompactor;
 import io.ridgeline.storage.file.manifest.BucketFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The background work of a bucket: it preallocates the next segment, and compacts the index and
-/// the segments. It has its own thread, except on a simulated disk, where the bucket's owner does
-/// the work.
+/// The background work of a bucket: it preallocates the next segment, compacts the index and the
+/// segments, and destroys erased content. It has its own thread, except on a simulated disk, where
+/// the bucket's owner does the work.
 final class Maintenance implements AutoCloseable {
     /// The name of a file that makes the next start rebuild the index.
     static final String REBUILD_INDEX = "rebuild-index";
@@ -27,8 +27,10 @@ final class Maintenance implements AutoCloseable {
     private final IndexCompactor compactor;
     private final SegmentCompactor segmentCompactor;
 
-    /// Guards the index compactor. Fair, so that the owner waits for one step at most.
-    private final ReentrantLock indexLock = new ReentrantLock(true);
+    private final BucketEraser eraser;
+
+    /// Guards the index compactor.
+    private final Lock indexLock;
 
     private volatile long retryAt;
     private volatile boolean isWaiting;
@@ -40,7 +42,11 @@ final class Maintenance implements AutoCloseable {
             BucketFolder folder,
             SegmentPreallocator preallocator,
             IndexCompactor compactor,
-            SegmentCompactor segmentCompactor) {
+            SegmentCompactor segmentCompactor,
+            BucketEraser eraser,
+            Lock indexLock) {
+        this.eraser = eraser;
+        this.indexLock = indexLock;
         this.folder = folder;
         this.disk = folder.disk();
         this.preallocator = preallocator;
@@ -53,15 +59,19 @@ final class Maintenance implements AutoCloseable {
     /// @return whether the caller should call again
     boolean step() {
         if (isPaused()) {
-            return false;
+            return disk.hasThreads() && eraser.isUnfinished();
         }
         if (!disk.hasThreads()) {
             return work();
         }
-        if (preallocator.isDue() || compactor.isDue() || segmentCompactor.isDue()) {
+        if (preallocator.isDue()
+                || compactor.isDue()
+                || segmentCompactor.isDue()
+                || eraser.isDue()) {
             wakeThread();
         }
-        return false;
+        // An erasure needs the owner to continue, even if nothing is written any more.
+        return eraser.isUnfinished();
     }
 
     private boolean isPaused() {
@@ -100,10 +110,13 @@ final class Maintenance implements AutoCloseable {
         return prepareWrites() || compactSegments();
     }
 
-    /// Compacts segments for about half of the time, and leaves the rest to the writer.
+    /// Erases and compacts for about half of the time, and leaves the rest to the writer.
     private boolean compactSegments() {
         long startedAt = disk.nanoTime();
-        boolean hasWorked = segmentCompactor.step();
+        // Only one of the two works on a segment at a time.
+        boolean hasWorked =
+                (!segmentCompactor.hasSegment() && eraser.step())
+                        || (!eraser.hasSegment() && segmentCompactor.step());
         if (hasWorked && disk.hasThreads()) {
             long now = disk.nanoTime();
             long resumeAt = now + Math.min(now - startedAt, PAUSE_NANOS_MAX);
@@ -191,6 +204,7 @@ final class Maintenance implements AutoCloseable {
                 Thread.currentThread().interrupt();
             }
         }
+        eraser.close();
         compactor.close();
         segmentCompactor.close();
         preallocator.close();

@@ -91,6 +91,7 @@ final class PlaceholderWriter {
         Entry entry =
                 Placeholders.entry(
                         log.partition(), position, firstSequence, eventCount, bucket::newId);
+        bucket.beforeRepair(log);
         long location = bucket.put(log, entry.encoded(), false);
         log.applyRepair(entry, location);
         events += eventCount;

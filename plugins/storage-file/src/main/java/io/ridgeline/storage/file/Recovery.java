@@ -350,6 +350,7 @@ final class Recovery implements LogScan.Visitor {
             if (lostState.isClean() && !end.isDamaged() && rewriter.canContinueInPlace()) {
                 rewriter.continueInPlace(replay);
             } else {
+                bucket.forgetErasures();
                 rewriter.continueInNewSegment(
                         at ->
                                 !lostState.isBlank(lastBatch.partition(at))

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A segment and its copy are equivalent for all other events, so a crash may leave either one.
 final class SegmentCompactor implements AutoCloseable {
+    /// The name of the file that is to replace a segment.
+    static final String COPY = "compacted.new";
+
     /// A segment is rewritten if dropped logs take at least this share of its file.
     private static final double DROPPED_SHARE_MIN = 0.05;
 
@@ -72,6 +75,16 @@ final class SegmentCompactor implements AutoCloseable {
         if (!logIds.equals(folder.manifest().dropped().ids())) {
             unsaved.set(logIds);
         }
+    }
+
+    /// {@return whether a segment is being rewritten, which nobody else may replace then}
+    boolean hasSegment() {
+        return rewrite != null;
+    }
+
+    /// Notes that the file of a segment may have another size.
+    void sizeChanged(long segment) {
+        storedSizes.remove(segment);
     }
 
     /// {@return whether [#step] has work to do}
@@ -207,7 +220,7 @@ final class SegmentCompactor implements AutoCloseable {
     private final class Rewrite {
         private final Manifest.Segment segment;
         private final DroppedLogs dropped;
-        private final String copyPath = folder.path("compacted.new");
+        private final String copyPath = folder.path(COPY);
         private final DiskFile original;
         private final EntryPurger purger = new EntryPurger(trimmed.logs());
         private @Nullable EntryEraser eraser;

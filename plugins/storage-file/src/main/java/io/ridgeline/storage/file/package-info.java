@@ -11,6 +11,7 @@
 /// bucket-0/run-…                   the index of confirmed entries
 /// bucket-0/watermarks-0, -1        how far the partitions are confirmed
 /// bucket-0/trimmed                 the estimated size of the trimmed events in each segment
+/// bucket-0/erased                  the erasures whose content is destroyed
 /// bucket-0/stopped                 exists after a failure of the disk
 /// bucket-0/rebuild-index           exists if the next start must rebuild the index
 /// ```
@@ -23,6 +24,7 @@
 /// | work in the background | `Maintenance`, `SegmentPreallocator`, `IndexCompactor` |
 /// | free the space of dropped logs | `SegmentCompactor`, `EntryEraser`, `CompactedFile` |
 /// | free the space of trimmed events | the same, `TrimmedSpace`, `EntryPurger` |
+/// | destroy erased content | `BucketEraser`, `ErasureJob`, `SegmentSanitizer`, `IndexEraser` |
 /// | verify offline | `StorageVerifier`, `LogVerifier`, `SortedRunVerifier` |
 @NullMarked
 package io.ridgeline.storage.file;

@@ -6,9 +6,12 @@ import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.support.Term;
 import io.ridgeline.storage.file.manifest.EntryLocation;
+import io.ridgeline.storage.file.segment.Location;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class BucketIndex implements AutoCloseable {
     /// The size of the names of new streams that counts as much as a term in memory.
     private static final int NAME_BYTES_PER_TERM = 64;
+
+    /// So few that their entries cannot fill an [EntryLocations].
+    private static final int SCANNED_ROWS = 64;
 
     private final Object lock = new Object();
     private final Hashes hashes;
@@ -265,6 +271,29 @@ public final class BucketIndex implements AutoCloseable {
             current.findStreamHead(key, logId, firstIndex, lastVersion, found);
         }
         return found;
+    }
+
+    /// {@return the entries of all logs in a segment, as [EntryRef]s by location} It reads the
+    /// locations of all entries.
+    public Map<Long, Long> entriesIn(long segment) {
+        List<PartitionIndex> all;
+        synchronized (lock) {
+            all = List.copyOf(partitions.values());
+        }
+        Map<Long, Long> entries = new HashMap<>();
+        for (PartitionIndex partition : all) {
+            for (long next = 1; next < partition.indexEnd(); next += SCANNED_ROWS) {
+                EntryLocations found = new EntryLocations(Integer.MAX_VALUE);
+                partition.findEntries(next, next + SCANNED_ROWS - 1, found);
+                for (int i = 0; i < found.count(); i++) {
+                    if (Location.segment(found.location(i)) == segment) {
+                        entries.put(
+                                found.location(i), EntryRef.of(partition.logId(), found.index(i)));
+                    }
+                }
+            }
+        }
+        return entries;
     }
 
     // Flushes and merges, for one thread at a time.

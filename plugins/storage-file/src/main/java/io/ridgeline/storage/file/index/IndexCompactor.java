@@ -7,7 +7,9 @@ import io.ridgeline.storage.file.manifest.EntryLocation;
 import io.ridgeline.storage.file.manifest.Manifest;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -36,6 +38,12 @@ public final class IndexCompactor implements AutoCloseable {
     private final SpareTables spareTables;
 
     private @Nullable SortedRunMerger merger;
+
+    /// The runs that an [IndexEraser] works on. Neither they nor older ones are merged.
+    private volatile List<SortedRun> reserved = List.of();
+
+    /// Replaced runs that queries may still be reading.
+    private final List<SortedRun> obsolete = new ArrayList<>();
 
     /// @param flushEvents the number of events after which the index in memory is flushed
     /// @param openSegment the number of the segment that is being written
@@ -137,7 +145,7 @@ public final class IndexCompactor implements AutoCloseable {
         return true;
     }
 
-    private SortedRun write(IndexFlush flush, int number) throws IOException {
+    SortedRun write(IndexFlush flush, int number) throws IOException {
         boolean done = false;
         try {
             PostingSorter sorter = spareTables.takeSorter();
@@ -181,7 +189,7 @@ public final class IndexCompactor implements AutoCloseable {
     }
 
     /// Deletes the files of a run that no manifest names, since a full disk needs the space.
-    private void delete(int number) {
+    void delete(int number) {
         for (String path : SortedRun.paths(folder.path(), number)) {
             ChecksummedFile.deleteIfPossible(disk, path);
         }
@@ -195,9 +203,7 @@ public final class IndexCompactor implements AutoCloseable {
                 return false;
             }
             IntPredicate logsInUse = index.logsInUse();
-            int number = folder.manifest().nextRun();
-            folder.update(manifest -> manifest.withNextRun(number + 1));
-            current = newMerger(runs, number, logsInUse);
+            current = newMerger(runs, logsInUse, SortedRunMerger.RowFilter.ALL);
             merger = current;
         }
         if (!current.step()) {
@@ -206,12 +212,20 @@ public final class IndexCompactor implements AutoCloseable {
         return true;
     }
 
-    private SortedRunMerger newMerger(List<SortedRun> runs, int number, IntPredicate logsInUse)
+    int newRunNumber() throws IOException {
+        int number = folder.manifest().nextRun();
+        folder.update(manifest -> manifest.withNextRun(number + 1));
+        return number;
+    }
+
+    SortedRunMerger newMerger(
+            List<SortedRun> runs, IntPredicate logsInUse, SortedRunMerger.RowFilter filter)
             throws IOException {
+        int number = newRunNumber();
         boolean done = false;
         try {
             SortedRunMerger created =
-                    new SortedRunMerger(disk, folder.path(), number, runs, logsInUse);
+                    new SortedRunMerger(disk, folder.path(), number, runs, logsInUse, filter);
             done = true;
             return created;
         } finally {
@@ -222,31 +236,87 @@ public final class IndexCompactor implements AutoCloseable {
     }
 
     private void endMerge(SortedRunMerger finished) throws IOException {
-        List<SortedRun> merged = finished.runs();
-        int number = finished.number();
-        List<Integer> mergedNumbers = merged.stream().map(SortedRun::number).toList();
-        SortedRun run = SortedRun.open(disk, folder.path(), number);
+        SortedRun run = SortedRun.open(disk, folder.path(), finished.number());
         // From here on a manifest may name the new run, so its files must stay.
         merger = null;
         finished.close();
-        updateManifest(
-                run,
-                manifest -> manifest.withRuns(replace(manifest.runs(), mergedNumbers, number)));
-        index.setRuns(replace(index.runs(), merged, run));
-        merged.forEach(SortedRun::setObsolete);
-        merged.forEach(SortedRun::release);
+        replace(finished.runs(), run);
     }
 
-    private static <T> List<T> replace(List<T> all, List<T> merged, T by) {
-        List<T> rest = new ArrayList<>(all);
-        rest.set(rest.indexOf(merged.getFirst()), by);
-        rest.removeAll(merged);
-        return rest;
+    /// Replaces consecutive runs.
+    ///
+    /// @param run null if nothing remains of them; the caller's hold passes to the index
+    void replace(List<SortedRun> old, @Nullable SortedRun run) throws IOException {
+        List<SortedRun> runs = new ArrayList<>(index.runs());
+        if (run != null) {
+            runs.add(runs.indexOf(old.getFirst()), run);
+        }
+        runs.removeAll(old);
+        List<Integer> numbers = runs.stream().map(SortedRun::number).toList();
+        if (run == null) {
+            folder.update(manifest -> manifest.withRuns(numbers));
+        } else {
+            updateManifest(run, manifest -> manifest.withRuns(numbers));
+        }
+        index.setRuns(runs);
+        old.forEach(SortedRun::setObsolete);
+        old.forEach(SortedRun::release);
+        obsolete.addAll(old);
+        obsolete.removeIf(each -> !each.isHeld());
+    }
+
+    /// {@return the number of events after which the index in memory is flushed}
+    int flushEvents() {
+        return flushEvents;
+    }
+
+    List<SortedRun> runs() {
+        return index.runs();
+    }
+
+    boolean isMerging() {
+        return merger != null;
+    }
+
+    /// Keeps some runs from being merged, instead of those of the last call.
+    void reserve(List<SortedRun> runs) {
+        reserved = List.copyOf(runs);
+    }
+
+    /// Deletes the files of all runs that are not in use, so that no crash brings them back.
+    ///
+    /// @return false if a merge or a query still needs some
+    boolean deleteUnusedRuns() throws IOException {
+        obsolete.removeIf(each -> !each.isHeld());
+        if (merger != null || !obsolete.isEmpty()) {
+            return false;
+        }
+        Set<String> used = new HashSet<>();
+        folder.manifest()
+                .runs()
+                .forEach(number -> used.addAll(SortedRun.paths(folder.path(), number)));
+        List<String> unused =
+                disk.list(folder.path()).stream()
+                        .filter(name -> name.startsWith(SortedRun.PREFIX))
+                        .map(folder::path)
+                        .filter(path -> !used.contains(path))
+                        .toList();
+        if (!unused.isEmpty()) {
+            // After a failed update, a copy of the manifest may name them.
+            folder.update(same -> same);
+        }
+        for (String path : unused) {
+            disk.delete(path);
+        }
+        disk.syncFolder(folder.path());
+        return true;
     }
 
     /// {@return the newest consecutive runs of similar size; empty if they are too few to merge}
     private List<SortedRun> mergeable() {
-        List<SortedRun> all = index.runs();
+        List<SortedRun> runs = index.runs();
+        int first = reserved.stream().mapToInt(runs::indexOf).max().orElse(-1) + 1;
+        List<SortedRun> all = runs.subList(first, runs.size());
         int[] tiers = new int[all.size()];
         int highest = 0;
         for (int i = all.size() - 1; i >= 0; i--) {

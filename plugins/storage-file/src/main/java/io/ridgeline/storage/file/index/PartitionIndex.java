@@ -241,6 +241,14 @@ public final class PartitionIndex {
         return lastIndex;
     }
 
+    /// Lets an empty index begin in the middle of its log.
+    void beginAt(long firstIndex, long sequence) {
+        synchronized (lock) {
+            resetTail(firstIndex);
+            nextSequence = sequence;
+        }
+    }
+
     private void resetTail(long firstIndex) {
         tail = new LogTail(firstIndex);
         searches = new LogSearches(this, bucket, lock, tail, hashes);
@@ -470,7 +478,8 @@ public final class PartitionIndex {
         findEntries(index, index, known);
         return known.count() > 0
                 && (known.length(0) == entry.lengthBytes()
-                        || mayDifferByPurge(entry, known.length(0)))
+                        || mayDifferByPurge(entry, known.length(0))
+                        || mayDifferByErasure(entry, known.length(0)))
                 && epochAt(index) == entry.epoch()
                 && (!entry.hasEvents()
                         || entry.transaction().lastSequence() + 1 == nextSequenceAfter(index));
@@ -480,6 +489,21 @@ public final class PartitionIndex {
     private static boolean mayDifferByPurge(Entry entry, int knownLength) {
         return entry.kind() == EntryKind.TRANSACTION
                 && (entry.isPurged() || entry.lengthBytes() > knownLength);
+    }
+
+    /// Nor does it know whether the entry was erased. An erased event without content has grown by
+    /// a byte.
+    private static boolean mayDifferByErasure(Entry entry, int knownLength) {
+        if (entry.isErased()) {
+            return true;
+        } else if (entry.kind() != EntryKind.TRANSACTION) {
+            return entry.kind() == EntryKind.LOCKS && knownLength == Entry.HEADER_BYTES;
+        }
+        int lengthMax = entry.lengthBytes();
+        for (Events event = entry.transaction().events(); event.next(); ) {
+            lengthMax += event.hasContent() ? 0 : 1;
+        }
+        return knownLength <= lengthMax;
     }
 
     /// {@return whether a run has the same entry at another location}

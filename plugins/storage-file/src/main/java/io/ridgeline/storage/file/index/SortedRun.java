@@ -133,6 +133,11 @@ public final class SortedRun {
         isObsolete = true;
     }
 
+    /// {@return whether anybody still holds the run}
+    boolean isHeld() {
+        return holders.get() > 0;
+    }
+
     /// Ends one hold of the run.
     public void release() {
         if (holders.decrementAndGet() == 0) {

@@ -16,12 +16,21 @@ final class SortedRunMerger implements AutoCloseable {
     private static final int STEP_ROWS = 20_000;
     private static final List<PostingKind> KINDS = List.of(PostingKind.values());
 
+    /// Selects the postings to keep.
+    @FunctionalInterface
+    interface RowFilter {
+        RowFilter ALL = (_, _) -> true;
+
+        boolean keeps(PostingKind kind, PostingTable.Cursor row);
+    }
+
     private final List<SortedRun> runs;
     private final Disk disk;
     private final String folder;
     private final int number;
     private final EntryTable.Writer entries;
     private final IntPredicate isLogInUse;
+    private final RowFilter filter;
     private final NameTable.Writer names;
     private final List<PostingTable.Writer> postings = new ArrayList<>();
 
@@ -41,8 +50,14 @@ final class SortedRunMerger implements AutoCloseable {
     /// @param runs the runs to merge, oldest entries first; the caller holds them
     /// @param isLogInUse tests the id of a log
     SortedRunMerger(
-            Disk disk, String folder, int number, List<SortedRun> runs, IntPredicate isLogInUse)
+            Disk disk,
+            String folder,
+            int number,
+            List<SortedRun> runs,
+            IntPredicate isLogInUse,
+            RowFilter filter)
             throws IOException {
+        this.filter = filter;
         this.disk = disk;
         this.folder = folder;
         this.number = number;
@@ -114,7 +129,11 @@ final class SortedRunMerger implements AutoCloseable {
                 runs.stream().map(run -> run.postings(kind).allRows()),
                 PostingTable.Cursor::next,
                 (a, b) -> BlockReader.compare(a.key, a.second, b.key, b.second),
-                row -> out.add(row.key, row.second, row.third));
+                row -> {
+                    if (filter.keeps(kind, row)) {
+                        out.add(row.key, row.second, row.third);
+                    }
+                });
     }
 
     private RowMerger<?> nameMerger() {

@@ -101,6 +101,20 @@ public record Manifest(
                 dropped);
     }
 
+    /// {@return a copy in which at least the batches before a location are known to be durable}
+    public Manifest withProvenEnd(long location) {
+        return new Manifest(
+                hashSeed,
+                segments,
+                runs,
+                nextRun,
+                scanFrom,
+                Math.max(provenEnd, location),
+                unflushed,
+                repairs,
+                dropped);
+    }
+
     /// {@return a copy with other dropped logs}
     public Manifest withDropped(DroppedLogs newDropped) {
         return new Manifest(

@@ -170,7 +170,7 @@ public final class EntryEraser {
         return purged.limit();
     }
 
-    private static void pad(ByteBuffer body, int start, int end) {
+    static void pad(ByteBuffer body, int start, int end) {
         if (start < end) {
             body.put(start, Records.padding(end - start), 0, end - start);
         }

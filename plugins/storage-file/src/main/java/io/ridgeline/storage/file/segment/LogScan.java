@@ -291,6 +291,9 @@ public final class LogScan {
                 next != null && Location.segment(next.previous()) == reader.number() ? next : null;
         long limit = follower != null ? Location.offset(follower.previous()) : reader.size();
         long offset = header == null ? 0 : header.headerBytes();
+        if (header == null) {
+            chain.previousBatch = BatchChain.UNKNOWN;
+        }
         endSegment = reader.number();
         while (offset < limit) {
             Batch batch = reader.batch(offset);

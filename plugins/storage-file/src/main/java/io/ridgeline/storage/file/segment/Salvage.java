@@ -173,8 +173,7 @@ record Salvage(SegmentReader reader, BatchChain chain, LogScan.Visitor visitor) 
 
     /// {@return whether a damaged record and an intact one were the same: then only a few bytes
     /// differ, while two different records always differ in more}
-    private static boolean isSameRecord(
-            ByteBuffer bytes, int at, int length, ByteBuffer copy, int copyAt) {
+    static boolean isSameRecord(ByteBuffer bytes, int at, int length, ByteBuffer copy, int copyAt) {
         if (Records.length(copy, copyAt, copy.limit()) != length) {
             return false;
         }
@@ -185,7 +184,7 @@ record Salvage(SegmentReader reader, BatchChain chain, LogScan.Visitor visitor) 
         return different < Integer.BYTES;
     }
 
-    private static boolean isIntactAt(ByteBuffer bytes, int at, int limit) {
+    static boolean isIntactAt(ByteBuffer bytes, int at, int limit) {
         int length = Records.length(bytes, at, limit);
         return length > 0 && Records.isIntact(bytes, at, length);
     }

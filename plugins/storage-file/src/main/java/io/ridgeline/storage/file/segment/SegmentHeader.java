@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param firstBatch the number of its first batch
 /// @param lastControl the number of the last earlier batch with control records
 /// @param previous the location at which the previous segment ends; any data after it is invalid
-/// @param previousBatch the checksum of the previous batch's header
+/// @param previousBatch the value that the first batch has as the checksum of its predecessor. It
+///   is 0, or in segments of earlier releases the real checksum
 /// @param nextLogId the next unused log id
 /// @param partitions the state of each partition
 public record SegmentHeader(

@@ -61,7 +61,13 @@ class BucketIndexTest {
             }
             assertThatAllAreFound(log, ids);
             try (SortedRunMerger merger =
-                    new SortedRunMerger(disk, FOLDER, 9, index.runs(), _ -> true)) {
+                    new SortedRunMerger(
+                            disk,
+                            FOLDER,
+                            9,
+                            index.runs(),
+                            _ -> true,
+                            SortedRunMerger.RowFilter.ALL)) {
                 while (merger.step()) {
                     // Merges the next rows.
                 }

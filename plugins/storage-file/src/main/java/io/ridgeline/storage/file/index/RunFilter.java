@@ -1,0 +1,167 @@
+package io.ridgeline.storage.file.index;
+
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
+import io.ridgeline.storage.file.manifest.BucketFolder;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/// Removes the postings of erased tags from a sorted run.
+///
+/// The tags are gone, and a posting does not name its log. So this reads the entries of all logs at
+/// the indexes of the erased entries, and keeps only those postings with these indexes that one of
+/// the entries accounts for. A run without other postings stays as it is.
+final class RunFilter implements RunRewrite {
+    private static final List<PostingKind> KINDS = List.of(PostingKind.TERMS, PostingKind.FILTERS);
+
+    /// The number of keys in memory. With more, the run is filtered several times.
+    private static final int KEYS_MAX = 1 << 20;
+
+    private static final int STEP_ENTRIES = 1_000;
+    private static final int STEP_ROWS = 100_000;
+
+    private final BucketFolder folder;
+    private final IndexCompactor compactor;
+    private final IndexedEntries entries;
+    private final Hashes hashes;
+    private final FilterKeys filterKeys = new FilterKeys();
+    private final long[] indexes;
+    private SortedRun run;
+    private int nextIndex;
+
+    /// The keys that remain, sorted, by log index.
+    private final Map<Long, long[]> validKeys = new HashMap<>();
+
+    private int keyCount;
+
+    // The search for a stale posting.
+    private int searchedKinds;
+    private PostingTable.@Nullable Cursor cursor;
+
+    private @Nullable SortedRunMerger merger;
+
+    /// @param indexes the indexes of the run's erased entries
+    RunFilter(
+            BucketFolder folder,
+            IndexCompactor compactor,
+            IndexedEntries entries,
+            SortedRun run,
+            long[] indexes) {
+        this.folder = folder;
+        this.compactor = compactor;
+        this.entries = entries;
+        this.hashes = new Hashes(folder.manifest().hashSeed());
+        this.run = run;
+        this.indexes = indexes;
+    }
+
+    /// {@return the run, or its replacement}
+    SortedRun run() {
+        return run;
+    }
+
+    @Override
+    public boolean step() throws IOException {
+        if (merger != null) {
+            return merger.step() || replaceRun(merger);
+        } else if (nextIndex < indexes.length && keyCount < KEYS_MAX) {
+            collectKeys();
+        } else if (validKeys.isEmpty() || searchedKinds == KINDS.size()) {
+            return beginNextPass();
+        } else if (findStalePosting()) {
+            merger =
+                    compactor.newMerger(
+                            List.of(run),
+                            entries.isDropped().negate(),
+                            (kind, row) -> !KINDS.contains(kind) || !isStale(row));
+        }
+        return true;
+    }
+
+    private void collectKeys() throws IOException {
+        List<EntryTable.Range> ranges = entries.ranges(run);
+        for (int read = 0;
+                read < STEP_ENTRIES && nextIndex < indexes.length && keyCount < KEYS_MAX; ) {
+            long index = indexes[nextIndex++];
+            LongStream.Builder keys = LongStream.builder();
+            for (EntryTable.Range range : ranges) {
+                if (index >= range.firstIndex() && index <= range.lastIndex()) {
+                    EntryTable.Block block = run.entries.block(range.logId(), index);
+                    addKeys(
+                            entries.read(block, (int) (index - block.firstIndex)),
+                            range.logId(),
+                            keys);
+                    read++;
+                }
+            }
+            long[] sorted = keys.build().map(PostingTable::storedKey).sorted().toArray();
+            validKeys.put(index, sorted);
+            keyCount += sorted.length;
+        }
+    }
+
+    private void addKeys(Entry entry, int logId, LongStream.Builder keys) {
+        long salt = hashes.logSalt(logId);
+        if (entry.kind() == EntryKind.LOCKS) {
+            keys.add(Hashes.locks(salt));
+        } else if (entry.hasEvents()) {
+            Arrays.stream(IndexKeys.terms(entry, hashes, salt)).forEach(keys);
+            Arrays.stream(filterKeys.of(entry.transaction(), salt)).forEach(keys);
+        }
+    }
+
+    /// {@return whether one of the next postings is stale}
+    private boolean findStalePosting() {
+        if (cursor == null) {
+            cursor = run.postings(KINDS.get(searchedKinds)).allRows();
+        }
+        PostingTable.Cursor rows = cursor;
+        for (int i = 0; i < STEP_ROWS; i++) {
+            if (!rows.next()) {
+                cursor = null;
+                searchedKinds++;
+                return false;
+            } else if (isStale(rows)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isStale(PostingTable.Cursor row) {
+        long @Nullable [] keys = validKeys.get(row.third);
+        return keys != null && Arrays.binarySearch(keys, row.key) < 0;
+    }
+
+    private boolean replaceRun(SortedRunMerger finished) throws IOException {
+        SortedRun filtered = SortedRun.open(folder.disk(), folder.path(), finished.number());
+        merger = null;
+        finished.close();
+        compactor.replace(List.of(run), filtered);
+        run = filtered;
+        return beginNextPass();
+    }
+
+    /// {@return false if all indexes are done}
+    private boolean beginNextPass() {
+        validKeys.clear();
+        keyCount = 0;
+        searchedKinds = 0;
+        cursor = null;
+        return nextIndex < indexes.length;
+    }
+
+    @Override
+    public void close() {
+        if (merger != null) {
+            merger.close();
+            compactor.delete(merger.number());
+            merger = null;
+        }
+    }
+}
