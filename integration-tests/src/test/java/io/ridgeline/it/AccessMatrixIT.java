@@ -30,6 +30,7 @@ import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AwaitGroupRequest;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.DeleteGroupRequest;
+import io.ridgeline.api.v1.EraseRequest;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetGroupRequest;
@@ -44,6 +45,7 @@ import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.client.AccessDeniedException;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.GroupStatus;
@@ -125,6 +127,8 @@ class AccessMatrixIT {
         WRITERS,
         WRITERS_OF_THE_STREAM,
         TRIMMERS_OF_THE_STREAM,
+        ERASERS_OF_THE_STREAM,
+        ERASERS_AND_OPERATORS,
         ANY_ROLE_FOR_THE_STREAM,
         OPERATORS,
         UNLIMITED_OPERATORS,
@@ -146,6 +150,8 @@ class AccessMatrixIT {
                 case WRITERS -> writes;
                 case WRITERS_OF_THE_STREAM -> writes && !caller.isLimited();
                 case TRIMMERS_OF_THE_STREAM -> caller.has("trimmer") && !caller.isLimited();
+                case ERASERS_OF_THE_STREAM -> caller.has("eraser") && !caller.isLimited();
+                case ERASERS_AND_OPERATORS -> caller.has("eraser", "operator");
                 case OPERATORS -> caller.has("operator");
                 case UNLIMITED_OPERATORS -> operatesAll;
                 case BACKUPS -> operatesAll && reads;
@@ -184,6 +190,7 @@ class AccessMatrixIT {
                         "reader",
                         "writer",
                         "trimmer",
+                        "eraser",
                         "operator",
                         "operator,reader",
                         "operator,writer")) {
@@ -295,6 +302,8 @@ class AccessMatrixIT {
                 Audience.TRIMMERS_OF_THE_STREAM,
                 "Retention",
                 "SetRetentionRule RemoveRetentionRule");
+        put(rows, Audience.ERASERS_OF_THE_STREAM, "Erasure", "Erase");
+        put(rows, Audience.ERASERS_AND_OPERATORS, "Erasure", "GetErasureReceipt");
         put(rows, Audience.ADMINS, "Users", "AddUser ListUsers RemoveUser RotateToken");
         return rows;
     }
@@ -334,6 +343,8 @@ class AccessMatrixIT {
                                     .setRule(RetentionRule.newBuilder().setPrefix(FOREIGN))
                                     .setDryRun(true)
                                     .build();
+                    case "Erasure/Erase" ->
+                            EraseRequest.newBuilder().setStream(FOREIGN).setDryRun(true).build();
                     case "ConsumerGroups/Consume" ->
                             ConsumeRequest.newBuilder()
                                     .setJoin(ConsumeRequest.Join.newBuilder().setGroup(GROUP))
@@ -448,6 +459,22 @@ class AccessMatrixIT {
                                 "$metadata",
                                 "{\"$tb\":1}"))
                 .isEqualTo(Status.Code.OK);
+    }
+
+    @Test
+    void aLimitedEraserErasesOnlyItsOwnStreamsByName() {
+        try (RidgelineClient client = client(add("eraser", true))) {
+            assertThat(client.erasures().erase(Erase.stream(OWN + "nothing")).events()).isZero();
+            for (Erase wide :
+                    List.of(
+                            Erase.key(OWN + 1),
+                            Erase.tag("k", "v").underKey(OWN + 1),
+                            Erase.event(foreign.id()))) {
+                assertThatThrownBy(() -> client.erasures().erase(wide))
+                        .isInstanceOf(AccessDeniedException.class)
+                        .hasMessageContaining("only by stream");
+            }
+        }
     }
 
     private static void compare(

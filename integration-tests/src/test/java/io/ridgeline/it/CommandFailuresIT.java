@@ -79,6 +79,7 @@ class CommandFailuresIT {
                     entry("partition verify", "--all"),
                     entry("read", "--all"),
                     entry("retention set", "--max-count 1 --yes"),
+                    entry("erase", "--stream silent --yes"),
                     entry("subscribe", "--all --until-live"),
                     entry("trim", "--keep-last 1 --yes"),
                     entry("upgrade finish", "--yes"));

@@ -57,6 +57,7 @@ class CompletenessIT {
                     "balance",
                     "bench",
                     "completion",
+                    "erase",
                     "event skip",
                     "get",
                     "retention list",

@@ -145,7 +145,7 @@ final class ConditionCheck {
                         context.partition(), "wide conditions", debtNanos());
             }
             cursor.read(
-                    searched.reader(),
+                    searched == log ? log.erasures().latestReader() : searched.reader(),
                     lastIndex,
                     lastSequence,
                     cursor.examined() == 0 ? FIRST_PAGE_BYTES : PAGE_BYTES,

@@ -29,6 +29,9 @@ public final class Erasures {
 
     private volatile ErasedEntries confirmed = ErasedEntries.NONE;
 
+    /// A cache for [#latestReader].
+    private ErasedEntries latest = ErasedEntries.NONE;
+
     /// The last index of the erasures that the storage knows of.
     private long passedIndex;
 
@@ -43,6 +46,19 @@ public final class Erasures {
 
     LogReader ownerReader() {
         return ownerReader;
+    }
+
+    /// {@return the queries for conditions, to which unconfirmed erasures apply, too} An append
+    /// that relies on one is confirmed only with it (Z8).
+    public LogReader latestReader() {
+        if (unconfirmed.isEmpty()) {
+            return ownerReader;
+        }
+        if (latest.lastIndex() != unconfirmed.getLast().index()) {
+            latest = confirmed.plus(unconfirmed);
+        }
+        ErasedEntries known = latest;
+        return new ErasingReader(storage.ownerReader(), () -> known);
     }
 
     /// {@return the queries for other threads}
@@ -63,7 +79,7 @@ public final class Erasures {
     /// Reads all erasures of the log. A damaged one is left out; the log is unreadable until it is
     /// repaired (Z7).
     void load() {
-        unconfirmed.clear();
+        onTruncated(0);
         isWhole = true;
         LogReader reader = storage.ownerReader();
         try {
@@ -120,10 +136,11 @@ public final class Erasures {
 
     void onTruncated(long lastIndex) {
         unconfirmed.removeIf(entry -> entry.index() > lastIndex);
+        latest = ErasedEntries.NONE;
     }
 
     void onFormatted() {
-        unconfirmed.clear();
+        onTruncated(0);
         confirmed = ErasedEntries.NONE;
         passedIndex = 0;
         isWhole = true;

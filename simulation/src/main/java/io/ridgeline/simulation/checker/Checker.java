@@ -209,6 +209,20 @@ public final class Checker implements DiskObserver {
         }
     }
 
+    @Override
+    public Entry original(Entry entry) {
+        if (!entry.isErased()) {
+            return entry;
+        }
+        LogTree log = log(entry.partition());
+        if (!log.isChosen(entry.position())) {
+            throw new Violation("only selected events are erased", entry + " is not chosen");
+        }
+        Entry original = log.chosenAt(entry.index()).entry;
+        log.events().erasures().requireJustified(entry, original);
+        return original;
+    }
+
     /// A process starts.
     ///
     /// @param versions the log versions that its release speaks
@@ -432,7 +446,7 @@ public final class Checker implements DiskObserver {
             }
             Entry chosen = events.transactions().get(place);
             if (!chosen.position().equals(entry.position())
-                    || chosen.checksum() != entry.originalChecksum()) {
+                    || chosen.checksum() != original(entry).originalChecksum()) {
                 throw new Violation(
                         "bytes are never changed",
                         "partition %s: read %s at sequence %d, expected %s"

@@ -1,6 +1,7 @@
 package io.ridgeline.simulation.checker;
 
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -28,6 +29,7 @@ public final class ChosenEvents {
     private final Map<StreamKey, List<VersionAtIndex>> lastVersions = new HashMap<>();
     private final List<Long> sequenceEnds = new ArrayList<>();
     private final List<Entry> transactions = new ArrayList<>();
+    private final ErasureChecker erasures;
     private long nextSequence;
 
     ChosenEvents(
@@ -38,6 +40,7 @@ public final class ChosenEvents {
         this.lineage = lineage;
         this.order = order;
         this.partition = partition;
+        this.erasures = new ErasureChecker(partition);
         this.history = history;
     }
 
@@ -53,6 +56,7 @@ public final class ChosenEvents {
     /// Removes the events after an index, which a last-resort recovery has given up.
     void giveUpAfter(long index) {
         order.giveUpAfter(partition, index);
+        erasures.giveUpAfter(index);
         nextSequence = sequenceEnd(index);
         sequenceEnds.subList((int) index, sequenceEnds.size()).clear();
         transactions.removeIf(entry -> entry.index() > index);
@@ -72,6 +76,9 @@ public final class ChosenEvents {
                                     nextSequence));
         }
         nextSequence += transaction.eventCount();
+        if (Erasure.isIn(transaction)) {
+            erasures.onChosen(entry, this);
+        }
         if (lineage.covers(transaction.partitionKey())) {
             transactions.add(entry);
             return;
@@ -149,6 +156,11 @@ public final class ChosenEvents {
     /// {@return the sequence that follows the last event up to an index}
     public long sequenceEnd(long index) {
         return index == 0 ? 0 : sequenceEnds.get((int) index - 1);
+    }
+
+    /// {@return the chosen erasures}
+    public ErasureChecker erasures() {
+        return erasures;
     }
 
     /// {@return the chosen transactions in log order}

@@ -39,4 +39,9 @@ public interface DiskObserver {
 
     /// An undamaged log was found that is shorter than its saved watermark.
     void onShortLog(int node, PartitionId partition, LogPosition watermark, long lastIndex);
+
+    /// {@return an erased entry as it was first appended; any other entry as it is}
+    default Entry original(Entry entry) {
+        return entry;
+    }
 }

@@ -202,7 +202,12 @@ public final class OperationHistory {
         long sequence = appended.firstSequence();
         for (NewEvent event : operation.events()) {
             @Nullable Entry entry = events.find(operation.partitionKey(), event.id());
-            if (entry == null || !holds(entry.transaction(), event, sequence)) {
+            if (entry == null
+                    || !holds(
+                            entry.transaction(),
+                            event,
+                            sequence,
+                            events.erasures().isErased(sequence, Long.MAX_VALUE))) {
                 return false;
             }
             sequence++;
@@ -211,13 +216,14 @@ public final class OperationHistory {
         return sequence == appended.lastSequence() + 1;
     }
 
-    private static boolean holds(Transaction transaction, NewEvent event, long sequence) {
+    private static boolean holds(
+            Transaction transaction, NewEvent event, long sequence, boolean isErased) {
         Events at = transaction.events();
         while (at.next()) {
             if (at.sequence() == sequence) {
                 return at.id().equals(event.id())
                         && at.stream().equals(event.stream())
-                        && at.data().equals(event.data());
+                        && (isErased || at.data().equals(event.data()));
             }
         }
         return false;

@@ -4,6 +4,7 @@ import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
@@ -48,7 +49,11 @@ public final class QueryModel {
             }
             Events event = transaction.events();
             while (event.next()) {
-                if (event.sequence() > search.afterSequence() && search.query().matches(event)) {
+                if (event.sequence() > search.afterSequence()
+                        && matches(
+                                search.query(),
+                                event,
+                                chosen.erasures().isErased(event.sequence(), lastIndex))) {
                     found.add(
                             new Match(
                                     entry.index(),
@@ -59,6 +64,15 @@ public final class QueryModel {
             }
         }
         return found;
+    }
+
+    /// An erased event keeps its type, but has no tags.
+    private static boolean matches(Query query, Events event, boolean isErased) {
+        return isErased
+                ? query.items().stream()
+                        .anyMatch(item ->
+                                item.tags().isEmpty() && new Query(List.of(item)).matches(event))
+                : query.matches(event);
     }
 
     /// {@return whether a stream has a tombstone in the log up to an index}

@@ -278,7 +278,7 @@ public final class KeyClient {
         long version = -1;
         for (PartitionId partition : partitions) {
             PartitionView state = node.published(partition);
-            LogReader reader = node.storage().reader(partition);
+            LogReader reader = node.reader(partition);
             boolean isOwner = partition.equals(owner.partition());
             if (state == null
                     || reader == null

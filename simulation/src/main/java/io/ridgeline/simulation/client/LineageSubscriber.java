@@ -70,7 +70,7 @@ final class LineageSubscriber {
 
     private void readPage(SimNode node, PartitionId partition) {
         PartitionView state = node.published(partition);
-        LogReader reader = node.isUp() ? node.storage().reader(partition) : null;
+        LogReader reader = node.reader(partition);
         if (state == null || reader == null || !state.readable()) {
             return;
         }

@@ -187,7 +187,7 @@ public final class QueryClient {
     /// @return null if the node cannot read
     public @Nullable Seen read(SimNode node, PartitionId partition, String key, Query query) {
         PartitionView view = node.published(partition);
-        LogReader reader = node.isUp() ? node.storage().reader(partition) : null;
+        LogReader reader = node.reader(partition);
         if (view == null || !view.readable() || reader == null) {
             return null;
         }

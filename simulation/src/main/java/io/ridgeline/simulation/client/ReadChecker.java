@@ -38,7 +38,7 @@ record ReadChecker(SimCluster cluster, SeededRandom random) {
     ///
     /// @return the next sequence to read
     long readForward(SimNode node, PartitionId partition, long from, long lastIndex) {
-        @Nullable LogReader reader = node.storage().reader(partition);
+        @Nullable LogReader reader = node.reader(partition);
         if (reader == null) {
             return from;
         }
@@ -63,7 +63,7 @@ record ReadChecker(SimCluster cluster, SeededRandom random) {
     }
 
     private void readBackward(SimNode node, PartitionId partition, long from, long lastIndex) {
-        @Nullable LogReader reader = node.storage().reader(partition);
+        @Nullable LogReader reader = node.reader(partition);
         if (reader == null) {
             return;
         }

@@ -73,7 +73,7 @@ public abstract class ReplicaSource implements MergeSource {
 
     @Override
     public LogReader reader() {
-        return Objects.requireNonNull(Objects.requireNonNull(replica).storage().reader(partition));
+        return Objects.requireNonNull(Objects.requireNonNull(replica).reader(partition));
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.event.Ordinals;
+import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -151,6 +152,11 @@ public final class SimNode {
     /// {@return the shard of the running process, or null}
     public @Nullable Shard shard() {
         return shard;
+    }
+
+    /// {@return the queries with which the running process reads a partition, or null}
+    public @Nullable LogReader reader(PartitionId partition) {
+        return shard == null ? null : shard.reader(partition);
     }
 
     /// {@return the state of a partition that the process has published to readers, or null}

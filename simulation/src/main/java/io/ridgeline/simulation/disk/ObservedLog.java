@@ -5,6 +5,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.ErasedEntries;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
@@ -65,7 +66,12 @@ final class ObservedLog implements PartitionLog {
     public void append(Entry entry) {
         long before = checker.prefixHashOf(partition, log.state().last());
         log.append(entry);
-        checker.onAppended(node, partition, entry, before, LogImage.prefixHash(before, entry));
+        checker.onAppended(
+                node,
+                partition,
+                entry,
+                before,
+                LogImage.prefixHash(before, checker.original(entry)));
     }
 
     @Override
@@ -136,5 +142,15 @@ final class ObservedLog implements PartitionLog {
     @Override
     public Optional<Entry> lastLocks() {
         return log.lastLocks();
+    }
+
+    @Override
+    public void erase(ErasedEntries erased) {
+        log.erase(erased);
+    }
+
+    @Override
+    public long erasedIndex() {
+        return log.erasedIndex();
     }
 }

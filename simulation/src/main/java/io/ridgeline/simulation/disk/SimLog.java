@@ -4,6 +4,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
+import io.ridgeline.spi.storage.ErasedEntries;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
@@ -44,6 +45,9 @@ final class SimLog implements PartitionLog {
 
     /// The damaged entries whose repair is not durable yet.
     private final SortedSet<Long> repaired = new TreeSet<>();
+
+    /// A crash undoes the destruction, so that the next process must ask for it again.
+    private ErasedEntries erased = ErasedEntries.NONE;
 
     private boolean isRemoved;
 
@@ -150,7 +154,8 @@ final class SimLog implements PartitionLog {
 
     /// {@return an entry as the disk has it} Every second node purges trimmed events at once, and
     /// the others never do.
-    Entry stored(Entry entry) {
+    Entry stored(Entry appended) {
+        Entry entry = erased.replacement(appended).orElse(appended);
         if (bucket.node() % 2 != 0 || !index.hasHadTrims()) {
             return entry;
         }
@@ -190,7 +195,7 @@ final class SimLog implements PartitionLog {
             bucket.requireSpace();
         }
         long before = prefixHashAt(entries.size());
-        long prefixHash = LogImage.prefixHash(before, entry);
+        long prefixHash = LogImage.prefixHash(before, bucket.disk().observer().original(entry));
         add(entry, prefixHash);
         bucket.write(new DiskWrite.Append(partition, entry, prefixHash));
         bucket.disk().observer().onAppended(bucket.node(), partition, entry, before, prefixHash);
@@ -264,6 +269,7 @@ final class SimLog implements PartitionLog {
         durableIndex = 0;
         lastSynced = LogPosition.NONE;
         known.clear();
+        erased = ErasedEntries.NONE;
         repaired.clear();
         bucket.write(new DiskWrite.Format(partition, storageId));
         bucket.disk().observer().onTruncated(bucket.node(), partition, storageId, null);
@@ -278,7 +284,7 @@ final class SimLog implements PartitionLog {
         }
         Entry original = entries.get((int) at - 1);
         if (!original.position().equals(entry.position())
-                || original.originalChecksum() != entry.originalChecksum()) {
+                || originalChecksum(original) != originalChecksum(entry)) {
             return false;
         }
         bucket.requireSpace();
@@ -286,6 +292,24 @@ final class SimLog implements PartitionLog {
         known.remove(at);
         bucket.write(new DiskWrite.Repair(partition, at));
         return true;
+    }
+
+    private int originalChecksum(Entry entry) {
+        return bucket.disk().observer().original(entry).originalChecksum();
+    }
+
+    @Override
+    public void erase(ErasedEntries content) {
+        if (content.lastIndex() > watermark.index()) {
+            throw new IllegalArgumentException(
+                    "erasure at " + content.lastIndex() + ", watermark is " + watermark);
+        }
+        erased = content;
+    }
+
+    @Override
+    public long erasedIndex() {
+        return erased.lastIndex();
     }
 
     @Override

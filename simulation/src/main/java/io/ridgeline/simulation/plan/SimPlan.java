@@ -48,6 +48,9 @@ public record SimPlan(
     /// The seed from which on some runs have consumer groups.
     public static final long GROUP_SEEDS_FROM = 1_000_000;
 
+    /// The seed from which on all runs have erasures.
+    public static final long ERASURE_SEEDS_FROM = 2_000_000;
+
     public SimPlan {
         replicas = List.copyOf(replicas);
         faults = List.copyOf(faults);
@@ -89,6 +92,11 @@ public record SimPlan(
     /// these, so that they keep their schedules.
     public boolean hasGroups() {
         return seed >= GROUP_SEEDS_FROM && seed % 11 == 2;
+    }
+
+    /// {@return whether a client erases events, beside all others}
+    public boolean hasErasures() {
+        return seed >= ERASURE_SEEDS_FROM;
     }
 
     /// {@return whether readers ask for the cluster order, while the wall clocks are wrong}

@@ -1,6 +1,7 @@
 package io.ridgeline.simulation.runner;
 
 import io.ridgeline.simulation.checker.Violation;
+import io.ridgeline.simulation.client.EraserClient;
 import io.ridgeline.simulation.client.KeyClient;
 import io.ridgeline.simulation.client.OrderedReaders;
 import io.ridgeline.simulation.client.QueryClient;
@@ -134,6 +135,10 @@ public final class Simulation {
         for (PartitionId partition : cluster.partitions()) {
             subscribers.add(new Subscriber(cluster, partition));
         }
+        if (plan.hasErasures()) {
+            new EraserClient(cluster, requests).start(plan.faultNanos());
+            cluster.queue().repeat(10, () -> SECOND / 2, ordered::finishUpgrades);
+        }
         GroupWorkload groups = plan.hasGroups() ? GroupWorkload.start(cluster) : null;
         faults.schedule();
         liveness.runUntil(plan.faultNanos());
@@ -183,6 +188,7 @@ public final class Simulation {
         liveness.requireConvergence();
         liveness.requireStableEpochs(epochCounts);
         liveness.requireFreedMemory();
+        new EraserClient(cluster, requests).requireDestroyed();
         for (int i = 0; i < subscribers.size(); i++) {
             PartitionId partition = cluster.partitions().get(i);
             long end =

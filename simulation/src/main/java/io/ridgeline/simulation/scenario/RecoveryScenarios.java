@@ -139,7 +139,7 @@ final class RecoveryScenarios {
     }
 
     /// Recovers the partition unless an earlier attempt has, and appends an event.
-    private static void continueWith(ScenarioDriver driver, SimNode survivor) {
+    static void continueWith(ScenarioDriver driver, SimNode survivor) {
         driver.heal();
         driver.run(4);
         if (driver.members(survivor).size() > 1) {

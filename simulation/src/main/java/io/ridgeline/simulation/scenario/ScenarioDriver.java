@@ -16,6 +16,7 @@ import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.checker.Violation;
+import io.ridgeline.simulation.client.EraserClient;
 import io.ridgeline.simulation.client.KeyClient;
 import io.ridgeline.simulation.client.OrderedReaders;
 import io.ridgeline.simulation.client.QueryClient;
@@ -126,6 +127,11 @@ public final class ScenarioDriver {
     void readInOrderWithWrongClocks() {
         new ClockFaults(cluster).schedule(10 * SECOND);
         orderedReaders.start(10 * SECOND);
+    }
+
+    /// {@return a client for erasures}
+    EraserClient eraser() {
+        return new EraserClient(cluster, requests);
     }
 
     /// {@return a client for queries}

@@ -17,6 +17,7 @@ public final class Scenarios {
         all.addAll(RestoreScenarios.all());
         all.addAll(QueryScenarios.all());
         all.addAll(TransactionScenarios.all());
+        all.addAll(ErasureScenarios.all());
         all.addAll(SplitScenarios.all());
         all.addAll(OrderScenarios.all());
         all.addAll(GroupScenarios.all());

@@ -20,10 +20,12 @@ import io.ridgeline.engine.transaction.MultiKeyTransaction;
 import io.ridgeline.engine.transaction.TransactionResult;
 import io.ridgeline.simulation.checker.CheckedTransaction;
 import io.ridgeline.simulation.checker.Operation;
+import io.ridgeline.simulation.client.EraserClient;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.cluster.SimTransactions;
 import io.ridgeline.simulation.plan.SyncMode;
 import io.ridgeline.simulation.time.SeededRandom;
+import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.event.StreamKey;
 import java.util.List;
@@ -109,7 +111,15 @@ final class TransactionScenarios {
                 scenario(
                         "T8: a retry after its condition has ceased to hold",
                         TransactionScenarios::retry,
-                        "CONFLICT_NEEDS_ABORT"));
+                        "CONFLICT_NEEDS_ABORT"),
+                scenario(
+                        "Z4: an erasure meets a lock",
+                        TransactionScenarios::erasureOfLock,
+                        "ERASURE_WAITS_FOR_LOCKS"),
+                scenario(
+                        "Z5: the commit record is erased before the commit",
+                        TransactionScenarios::erasedDecision,
+                        "ERASED_COMMIT_RECORD_COUNTS"));
     }
 
     private static Scenario scenario(
@@ -250,6 +260,27 @@ final class TransactionScenarios {
         commit(transaction);
         commit(transactions.create(List.of(transactions.part(X, true))));
         commit(transaction);
+    }
+
+    private void erasureOfLock() {
+        Attempt attempt = prepared(create(true), a);
+        attempt.expect(Appended.class, a, Kind.DECIDE);
+        EraserClient eraser = driver.eraser();
+        PartitionId ofX = CheckedTransaction.partitionOf(X);
+        driver.append(a, eraser.erasure(a, ofX, true));
+        driver.run(0.1);
+        takeOver(b);
+        attempt.expect(Appended.class, b, Kind.COMMIT);
+        Operation later = eraser.erasure(b, ofX, true);
+        driver.append(b, later);
+        driver.await("erasure after the lock", 1, later::isAcknowledged);
+    }
+
+    private void erasedDecision() {
+        Attempt attempt = prepared(create(true), a);
+        attempt.expect(Appended.class, a, Kind.DECIDE);
+        driver.append(a, driver.eraser().erasure(a, CheckedTransaction.partitionOf(Y), true, 0));
+        driver.run(5);
     }
 
     /// {@return a transaction that expects x and y to be new}

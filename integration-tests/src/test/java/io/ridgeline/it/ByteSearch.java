@@ -1,0 +1,105 @@
+package io.ridgeline.it;
+
+import io.airlift.compress.zstd.ZstdInputStream;
+import io.ridgeline.storage.postgres.TestDatabase;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/// Finds a text in everything that nodes and backups have stored.
+final class ByteSearch {
+    private static final byte[] COMPRESSED =
+            "ridgeline backup 2\n\0".getBytes(StandardCharsets.US_ASCII);
+    private static final int CHECKSUM_BYTES = 32;
+
+    private ByteSearch() {}
+
+    /// {@return the paths of the files below a folder that contain a text}
+    static List<String> inFiles(Path folder, String text) {
+        return inFiles(folder, text, UnaryOperator.identity());
+    }
+
+    /// {@return the same for the unpacked files of backups}
+    static List<String> inBackups(Path folder, String text) {
+        return inFiles(folder, text, ByteSearch::unpacked);
+    }
+
+    private static List<String> inFiles(Path folder, String text, UnaryOperator<byte[]> unpack) {
+        while (true) {
+            try (Stream<Path> paths = Files.walk(folder)) {
+                List<String> found = new ArrayList<>();
+                for (Path file : paths.filter(Files::isRegularFile).toList()) {
+                    if (new String(
+                                    unpack.apply(Files.readAllBytes(file)),
+                                    StandardCharsets.ISO_8859_1)
+                            .contains(text)) {
+                        found.add(file.toString());
+                    }
+                }
+                return found;
+            } catch (IOException | UncheckedIOException e) {
+                // A running node may have renamed a file.
+                if (!Files.isDirectory(folder)
+                        || !(e instanceof NoSuchFileException
+                                || e.getCause() instanceof NoSuchFileException)) {
+                    throw new IllegalStateException(e);
+                }
+            }
+        }
+    }
+
+    private static byte[] unpacked(byte[] file) {
+        if (Arrays.mismatch(file, COMPRESSED) != COMPRESSED.length) {
+            return file;
+        }
+        try (InputStream in =
+                new ZstdInputStream(
+                        new ByteArrayInputStream(
+                                file,
+                                COMPRESSED.length,
+                                file.length - COMPRESSED.length - CHECKSUM_BYTES))) {
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// {@return the tables of a node's schema whose dump contains a text, plain or as bytes}
+    static List<String> inTables(Map<String, String> settings, String text) {
+        String hex = HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8));
+        try {
+            List<String> found = new ArrayList<>();
+            for (String table :
+                    TestDatabase.query(
+                                    settings,
+                                    "SELECT string_agg(tablename, ' ') FROM pg_tables WHERE schemaname = current_schema()")
+                            .split(" ", -1)) {
+                String dump =
+                        TestDatabase.query(
+                                settings,
+                                "SELECT coalesce(string_agg(t::text, ' '), '') FROM "
+                                        + table
+                                        + " t");
+                if (dump.contains(text) || dump.contains(hex)) {
+                    found.add("table " + table);
+                }
+            }
+            return found;
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
