@@ -3,7 +3,7 @@ package io.ridgeline.cli;
 import io.ridgeline.admin.OperationException;
 import io.ridgeline.admin.SystemErrors;
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.cli.command.ServerOptions;
+import io.ridgeline.cli.command.ConnectionOptions;
 import io.ridgeline.cli.output.StandardOutput;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.cli.output.TerminalText;
@@ -86,7 +86,7 @@ record ErrorReporter(Terminal terminal, boolean json) {
         Exception error = failed instanceof RidgelineException known ? UserError.of(known) : failed;
         if (error instanceof UserError known && mayPass(known)) {
             for (CommandSpec mixin : command.mixins().values()) {
-                if (mixin.userObject() instanceof ServerOptions server
+                if (mixin.userObject() instanceof ConnectionOptions server
                         && known.details().containsKey("outcome")) {
                     return new UserError(
                             known.code(),

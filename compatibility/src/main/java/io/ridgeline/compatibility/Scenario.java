@@ -162,11 +162,11 @@ final class Scenario {
         }
         run("trim order-1 --keep-last 2 --yes");
         if (transcript.has("erase")) {
-run("append erased-1 --type Told --data 1");
-run("erase --stream erased-1 --dry-run");
-run("erase --stream erased-1 --yes --wait");
-}
-if (transcript.has("retention set")) {
+            run("append erased-1 --type Told --data 1");
+            run("erase --stream erased-1 --dry-run");
+            run("erase --stream erased-1 --yes --wait");
+        }
+        if (transcript.has("retention set")) {
             run("retention set order- --max-count 1 --max-age 90d --dry-run");
             run("retention set sensor- --max-count 5 --max-age 90d --yes");
             run("retention list");

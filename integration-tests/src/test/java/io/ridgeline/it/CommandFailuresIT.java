@@ -334,7 +334,7 @@ class CommandFailuresIT {
         } else {
             line.addAll(List.of(name, value));
         }
-        if (name.equals("--key")) {
+        if (name.equals("--key") || name.equals("--cert-key")) {
             line.addAll(List.of("--cert", certificates.clientCertificate().toString()));
         } else if (name.equals("--report")) {
             line.remove("append");

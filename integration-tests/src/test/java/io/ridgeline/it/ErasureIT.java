@@ -3,9 +3,11 @@ package io.ridgeline.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.EraseRequest;
 import io.ridgeline.api.v1.ErasureGrpc;
+import io.ridgeline.api.v1.ReadResponse;
+import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.Erase;
@@ -223,12 +225,16 @@ class ErasureIT {
         assertThat(client.erasures().erase(Erase.event(first.id())).events()).isOne();
 
         for (Node node : cluster.nodes()) {
-            JsonNode after =
-                    new Cli(folder, node.port())
-                            .lines("read", "--stream", "user-1", "--linearizable")
-                            .getFirst();
+            ReadResponse after =
+                    node.events()
+                            .readStream(
+                                    ReadStreamRequest.newBuilder()
+                                            .setStream("user-1")
+                                            .setConsistency(Consistency.LINEARIZABLE)
+                                            .build())
+                            .next();
             assertThat(after.toString())
-                    .contains(before.id().toString(), "$skipped", "\"erased\":true")
+                    .contains("$skipped", "erased")
                     .doesNotContain("once", "example.org");
         }
         assertThat(read(Source.stream("user-1")).getFirst().ordinal()).isEqualTo(before.ordinal());

@@ -1,171 +1,40 @@
 package io.ridgeline.cli.command;
 
-import io.ridgeline.admin.SystemErrors;
-import io.ridgeline.cli.output.Terminal;
-import io.ridgeline.cli.output.UserError;
-import io.ridgeline.client.RidgelineClient;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.function.Supplier;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
-/// The options of every command that connects to a server.
-public final class ServerOptions {
-    private static final String DEFAULT = "localhost:8080";
+/// The options of a command that connects to a server.
+public final class ServerOptions extends ConnectionOptions {
+    private static final String KEY_DESCRIPTION =
+            "The private key for --cert, in PEM, if that file does not contain it.";
 
-    /// Loggers that would repeat an error with a stack trace. The references keep their levels,
-    /// which the JDK forgets when a logger is garbage-collected.
-    private static final List<Logger> LIBRARIES =
-            List.of(Logger.getLogger("io.grpc"), Logger.getLogger("io.netty"));
-
-    @Spec(Spec.Target.MIXEE)
-    CommandSpec spec = CommandSpec.create();
-
-    @Option(
-            names = "--server",
-            paramLabel = "HOST:PORT[,…]",
-            converter = Converters.Servers.class,
-            description = "The servers (RIDGELINE_SERVER, or " + DEFAULT + ").")
-    @Nullable ServerList servers;
-
-    @Option(
-            names = "--timeout",
-            paramLabel = "DURATION",
-            defaultValue = "10s",
-            converter = DurationConverter.class,
-            description =
-                    "The time to wait for a node, and for each request with its retries (${DEFAULT-VALUE}).")
-    public Duration timeout = Duration.ofSeconds(10);
-
-    @Option(names = "--tls", description = "Encrypt the connection; implied by --ca and --cert.")
-    boolean tls;
-
-    @Option(
-            names = "--ca",
-            paramLabel = "FILE",
-            description =
-                    "Trust the servers with certificates of this authority, in PEM (RIDGELINE_CA).")
-    @Nullable Path authority;
-
-    @Option(
-            names = "--cert",
-            paramLabel = "FILE",
-            description = "Log in with this client certificate, in PEM.")
-    @Nullable Path certificate;
-
-    @Option(
-            names = "--key",
-            paramLabel = "FILE",
-            description = "Its private key, in PEM, if the file of --cert does not contain it.")
+    @Option(names = "--key", paramLabel = "FILE", description = KEY_DESCRIPTION)
     @Nullable Path key;
 
-    @Option(
-            names = "--token-file",
-            paramLabel = "FILE",
-            description =
-                    "Log in with the token in this file (or in the variable RIDGELINE_TOKEN).")
-    @Nullable Path tokenFile;
-
-    /// Waits until a server accepts connections, and returns a client that survives its restart.
-    RidgelineClient connect(Terminal terminal) {
-        return build(builder(terminal).failFastAtFirst(), terminal);
+    @Override
+    @Nullable Path privateKey() {
+        return key;
     }
 
-    /// {@return the advice if no node answers}
-    public String nextStep() {
-        return "check that the nodes at %s run, or wait longer with --timeout"
-                .formatted(servers == null ? DEFAULT : servers.addresses());
+    @Override
+    String privateKeyOption() {
+        return "--key";
     }
 
-    /// Like [#connect], for commands that usually follow the start of a cluster. They also wait
-    /// while the proxy of a container accepts connections, only to close them.
-    public RidgelineClient connectPatiently(Terminal terminal) {
-        return build(builder(terminal), terminal);
-    }
+    /// The same for a command in which `--key` means a partition key.
+    public static final class WithCertKey extends ConnectionOptions {
+        @Option(names = "--cert-key", paramLabel = "FILE", description = KEY_DESCRIPTION)
+        @Nullable Path key;
 
-    private RidgelineClient.Builder builder(Terminal terminal) {
-        LIBRARIES.forEach(logger -> logger.setLevel(Level.OFF));
-        RidgelineClient.Builder builder =
-                RidgelineClient.builder()
-                        .timeout(timeout)
-                        .readTimeout(timeout)
-                        .userAgent("ridgeline-cli");
-        secure(builder, terminal);
-        return builder;
-    }
+        @Override
+        @Nullable Path privateKey() {
+            return key;
+        }
 
-    private RidgelineClient build(RidgelineClient.Builder builder, Terminal terminal) {
-        ServerList list =
-                servers == null
-                        ? ServerList.parse(terminal.environment("RIDGELINE_SERVER", DEFAULT))
-                        : servers;
-        servers = list;
-        RidgelineClient client;
-        try {
-            client = (list.tls() ? builder.tls() : builder).servers(list.addresses()).build();
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
-        }
-        try {
-            ServerWait.await(list.addresses(), timeout, terminal);
-            return client;
-        } catch (UserError e) {
-            client.close();
-            throw e;
-        }
-    }
-
-    /// {@return the file, once it is known to be readable} The library would not tell why it is
-    /// not.
-    private Path readable(Path pem) {
-        try (InputStream _ = InputFiles.open(pem)) {
-            return pem;
-        } catch (IOException e) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "cannot read the certificate or key " + SystemErrors.describe(e),
-                    e);
-        }
-    }
-
-    private void secure(RidgelineClient.Builder builder, Terminal terminal) {
-        if (tls) {
-            builder.tls();
-        }
-        String ca =
-                authority == null ? terminal.environment("RIDGELINE_CA", "") : authority.toString();
-        if (!ca.isEmpty()) {
-            builder.tls(readable(Path.of(ca)));
-        }
-        if (certificate != null) {
-            builder.certificate(readable(certificate), key == null ? certificate : readable(key));
-        } else if (key != null) {
-            throw new ParameterException(spec.commandLine(), "--key needs --cert");
-        }
-        Supplier<String> token =
-                tokenFile == null
-                        ? () -> terminal.environment("RIDGELINE_TOKEN", "")
-                        : new TokenFile(tokenFile, ServerOptions::read);
-        if (!token.get().isEmpty()) {
-            builder.token(token);
-        }
-    }
-
-    private static String read(Path file) {
-        try {
-            return InputFiles.text(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        @Override
+        String privateKeyOption() {
+            return "--cert-key";
         }
     }
 }

@@ -2,9 +2,10 @@ package io.ridgeline.cli.events;
 
 import io.ridgeline.admin.json.ErasureJson;
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.command.Confirmation;
 import io.ridgeline.cli.command.Converters;
+import io.ridgeline.cli.command.ServerOptions;
+import io.ridgeline.cli.command.Subcommand;
 import io.ridgeline.cli.output.Table;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EraseResult;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Option;
                     "This cannot be undone. Readers get placeholders at once, and versions continue. Names of streams, keys and types stay. Earlier backups keep the content until 'ridgeline backup scrub'.",
             "", "With --wait or --receipt, the exit code is 1 unless all nodes are finished."
         })
-public final class EraseCommand extends ClientCommand {
+public final class EraseCommand extends Subcommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     @Option(
@@ -81,6 +82,8 @@ public final class EraseCommand extends ClientCommand {
 
     @Mixin Confirmation confirmation = new Confirmation();
 
+    @Mixin ServerOptions.WithCertKey server = new ServerOptions.WithCertKey();
+
     @Override
     public Integer call() throws InterruptedException {
         if (Stream.of(stream, key, tag, event).filter(Objects::nonNull).count()
@@ -95,7 +98,7 @@ public final class EraseCommand extends ClientCommand {
             // An unset variable in a script must not widen the erasure.
             throw usage("--partition-key is empty");
         }
-        try (RidgelineClient client = connect()) {
+        try (RidgelineClient client = server.connect(terminal())) {
             JsonFields json = onlyReceipt ? new JsonFields() : erase(client.erasures());
             if (confirmation.dryRun) {
                 return 0;

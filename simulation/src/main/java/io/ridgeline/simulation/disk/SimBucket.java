@@ -262,6 +262,7 @@ public final class SimBucket implements LogBucket, PrefixHashes {
     public boolean maintain() {
         if (!stopped && !closed) {
             logs.values().forEach(SimLog::saveWatermark);
+            logs.values().forEach(SimLog::destroyErased);
         }
         return false;
     }

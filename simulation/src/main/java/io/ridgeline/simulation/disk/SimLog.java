@@ -49,6 +49,9 @@ final class SimLog implements PartitionLog {
     /// A crash undoes the destruction, so that the next process must ask for it again.
     private ErasedEntries erased = ErasedEntries.NONE;
 
+    /// The content that the next maintenance destroys.
+    private ErasedEntries wanted = ErasedEntries.NONE;
+
     private boolean isRemoved;
 
     SimLog(SimBucket bucket, PartitionId partition, LogImage image, @Nullable String blank) {
@@ -269,6 +272,7 @@ final class SimLog implements PartitionLog {
         durableIndex = 0;
         lastSynced = LogPosition.NONE;
         known.clear();
+        wanted = ErasedEntries.NONE;
         erased = ErasedEntries.NONE;
         repaired.clear();
         bucket.write(new DiskWrite.Format(partition, storageId));
@@ -304,7 +308,7 @@ final class SimLog implements PartitionLog {
             throw new IllegalArgumentException(
                     "erasure at " + content.lastIndex() + ", watermark is " + watermark);
         }
-        erased = content;
+        wanted = content;
     }
 
     @Override
@@ -394,6 +398,10 @@ final class SimLog implements PartitionLog {
     /// A sync has made a repair durable.
     void onRepairDurable(long at) {
         repaired.remove(at);
+    }
+
+    void destroyErased() {
+        erased = wanted;
     }
 
     void saveWatermark() {

@@ -150,19 +150,24 @@ final class ErasureScenarios {
     private void damaged() {
         Operation erasure = erasure(a, 0);
         expect(AppendResult.Appended.class, a, erasure);
+        driver.appendAcknowledged(a);
         driver.run(2);
-        c.storage().close();
-        driver.crash(c);
         long index = Objects.requireNonNull(erasure.chosen()).index();
-        require(
-                c.storage().damage(PARTITION, 0.999, true) == index,
-                "scenarios make progress",
-                "another entry was damaged");
-        driver.isolate(c);
-        driver.start(c);
-        readEverywhere(1);
-        driver.heal();
-        readEverywhere(3);
+        // Only some disks notice damage at the start.
+        for (SimNode node : List.of(b, c)) {
+            node.storage().close();
+            driver.crash(node);
+            double place = (index - 0.5) / node.storage().savedWatermark(PARTITION);
+            require(
+                    node.storage().damage(PARTITION, place, true) == index,
+                    "scenarios make progress",
+                    "another entry was damaged");
+            driver.isolate(node);
+            driver.start(node);
+            readEverywhere(1);
+            driver.heal();
+            readEverywhere(3);
+        }
     }
 
     /// B takes over before it hears that the erasure is confirmed.
