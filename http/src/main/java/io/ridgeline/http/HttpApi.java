@@ -3,6 +3,7 @@ package io.ridgeline.http;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.console.ClientPool;
 import io.ridgeline.http.append.AppendRoutes;
+import io.ridgeline.http.erasure.ErasureRoutes;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.MediaTypes;
 import io.ridgeline.http.exchange.Problem;
@@ -105,6 +106,7 @@ public final class HttpApi {
         routes.addAll(new AppendRoutes(config, places).routes());
         routes.addAll(new ReadRoutes(places).routes());
         routes.add(new ListRoute(clients).route());
+        routes.addAll(ErasureRoutes.routes());
         routes.addAll(new GroupRoutes(memory.share(MemoryUse.GROUPS)).routes());
         routes.add(new Route(HttpMethod.GET, "/v1/" + DOCUMENT, List.of(), HttpApi::sendDocument));
     }

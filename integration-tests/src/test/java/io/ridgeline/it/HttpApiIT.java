@@ -547,6 +547,78 @@ class HttpApiIT {
     }
 
     @Test
+    void eventsAreErasedByEachSelectionAfterADryRun() {
+        String id =
+                http.append("/streams/gone-1", "{'type':'A','data':'secret'}")
+                        .at("/events/0")
+                        .asText();
+        http.append("/streams/gone-2", "[{'type':'A','tags':{'user':'ä=1'}},{'type':'B'}]");
+        http.append("/streams/gone-3?partitionKey=home", "{'type':'A'}");
+        http.append("/streams/gone-4", "{'type':'A'}");
+        List<String> selections =
+                List.of(
+                        "'event':'" + id + "'",
+                        "'tag':{'user':'ä=1'}",
+                        "'stream':'gone-3','partitionKey':'home'",
+                        "'key':'gone-4'");
+        for (int i = 0; i < selections.size(); i++) {
+            for (boolean dryRun : List.of(true, false)) {
+                assertThat(
+                                json(
+                                        http.with(
+                                                        "{%s,'dryRun':%s}"
+                                                                .formatted(
+                                                                        selections.get(i), dryRun))
+                                                .post("/erasures"),
+                                        200))
+                        .hasToString(
+                                "{'dryRun':%s,'events':1,'streams':1,'exampleStreams':['gone-%d'],'lowerBound':false}"
+                                        .formatted(dryRun, i + 1)
+                                        .replace('\'', '"'));
+            }
+        }
+        assertThat(json(http.with("{'key':'gone-4'}").post("/erasures"), 200).get("events").asInt())
+                .isZero();
+
+        assertThat(http.read("/streams/gone-1").toString())
+                .contains("\"erased\":true")
+                .doesNotContain("secret");
+        assertThat(http.types("/streams/gone-2")).containsExactly("$skipped", "B");
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> http.read("/erasures/receipt").get("finished").asBoolean());
+        JsonNode receipt = http.read("/erasures/receipt");
+        assertThat(receipt.at("/nodes/0/state").asText()).isEqualTo("finished");
+        assertThat(receipt.get("outOfReach")).isNotEmpty();
+    }
+
+    @Test
+    void filtersIncludeTheNoticesOfErasuresOnRequest() throws IOException {
+        http.append("/streams/noticed", "[{'type':'A','tags':{'user':'8'}},{'type':'B'}]");
+        json(http.with("{'tag':{'user':'8'}}").post("/erasures"), 200);
+
+        for (String path : List.of("/events?prefix=noticed&type=B", "/keys/noticed?type=B")) {
+            assertThat(http.types(path)).containsExactly("B");
+            assertThat(http.types(path + "&erasureNotices=true")).containsExactly("B", "$erasure");
+            try (Socket socket = http.open("GET", path + "&erasureNotices=true", SSE)) {
+                assertThat(Http.linesUntil(socket, "caught-up"))
+                        .anyMatch(line -> line.contains("$erased/noticed"));
+            }
+        }
+        json(
+                http.with("{'filter':{'prefixes':['noticed'],'types':['C'],'erasureNotices':true}}")
+                        .put("/groups/forget"),
+                200);
+        String member =
+                "/groups/forget/members/"
+                        + json(http.given().post("/groups/forget/members"), 201)
+                                .get("member")
+                                .asText();
+        assertThat(Http.types(fetch(member))).contains("$erasure");
+        http.given().delete(member).then().statusCode(204);
+    }
+
+    @Test
     void pagesOfOtherOriginsNeverWriteAndReadOnlyIfTheyAreListed() {
         JsonNode paths = http.read("/openapi.json").get("paths");
         paths.properties()
@@ -635,6 +707,15 @@ class HttpApiIT {
                 PUT /groups/bad | {'mode':'any'} | exclusive or shared
                 PUT /groups/bad | {'filter':{'types':'A'}} | filter.types: is not an array
                 DELETE /streams/bad?keepLast=1&tombstone=true |  | together with keepLast
+                POST /erasures | {'dryRun':true} | exactly one of stream, key, tag, event
+                POST /erasures | {'stream':'bad','key':'bad'} | exactly one of
+                POST /erasures?dryRun=true | {'stream':'bad'} | it has none
+                POST /erasures | {'stream':'bad','dry_run':true} | not a known field
+                POST /erasures | {'stream':'bad','dryRun':'yes'} | neither true nor false
+                POST /erasures | {'tag':{'a':'1'},'partitionKey':''} | partitionKey: is empty
+                POST /erasures | {'tag':{'a':['1','2']}} | has 2 tags
+                POST /erasures | {'event':'7'} | not a UUID
+                GET /events?erasureNotices=1 |  | expected false or true
                 GET /events?after=nonsense |  | checkpoint
                 GET /events?from=yesterday |  | expected start, end, or a time
                 GET /events?from=end |  | text/event-stream

@@ -88,6 +88,14 @@ public final class JsonValue {
         return json.startsWith("\"") ? text() : json;
     }
 
+    /// {@return the value of `true` or `false`}
+    public boolean flag() {
+        if (!json.equals("true") && !json.equals("false")) {
+            throw invalid("is neither true nor false; write one of them without quotes");
+        }
+        return json.equals("true");
+    }
+
     /// {@return a whole number within bounds, which may be given as a string}
     public long number(long min, long max) {
         long number = Parameters.wholeNumber(path, scalar(), Long.MAX_VALUE);

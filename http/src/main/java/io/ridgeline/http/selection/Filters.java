@@ -13,7 +13,14 @@ import java.util.stream.Stream;
 /// Parses filters and queries.
 public final class Filters {
     private static final List<String> PARAMETERS =
-            List.of("prefix", "type", "tag", "query", "streamPattern", "typePattern");
+            List.of(
+                    "prefix",
+                    "type",
+                    "tag",
+                    "query",
+                    "streamPattern",
+                    "typePattern",
+                    "erasureNotices");
 
     private Filters() {}
 
@@ -40,13 +47,21 @@ public final class Filters {
                 .ifPresent(json -> filter.setQuery(query(JsonValue.parse("query", json))));
         parameters.text("streamPattern").ifPresent(filter::setStreamPattern);
         parameters.text("typePattern").ifPresent(filter::setTypePattern);
+        filter.setErasureNotices(parameters.isChosen("erasureNotices", "false", "true"));
         return filter.build();
     }
 
     /// {@return the filter in an object}
     public static Filter of(JsonValue json) {
         JsonValue.Fields fields =
-                json.fields("prefixes", "types", "tags", "query", "streamPattern", "typePattern");
+                json.fields(
+                        "prefixes",
+                        "types",
+                        "tags",
+                        "query",
+                        "streamPattern",
+                        "typePattern",
+                        "erasureNotices");
         Filter.Builder filter = Filter.newBuilder();
         fields.get("prefixes").map(JsonValue::texts).ifPresent(filter::addAllStreamPrefixes);
         fields.get("types").map(JsonValue::texts).ifPresent(filter::addAllTypes);
@@ -54,6 +69,7 @@ public final class Filters {
         fields.get("query").map(Filters::query).ifPresent(filter::setQuery);
         fields.text("streamPattern").ifPresent(filter::setStreamPattern);
         fields.text("typePattern").ifPresent(filter::setTypePattern);
+        fields.get("erasureNotices").map(JsonValue::flag).ifPresent(filter::setErasureNotices);
         return filter.build();
     }
 
@@ -69,8 +85,8 @@ public final class Filters {
         return query.build();
     }
 
-    /// Tags have the same form as in an event.
-    private static List<Tag> tags(JsonValue json) {
+    /// {@return the tags in an object, which has the same form as in an event}
+    public static List<Tag> tags(JsonValue json) {
         List<Tag> tags = new ArrayList<>();
         json.entries()
                 .forEach((key, values) -> {
