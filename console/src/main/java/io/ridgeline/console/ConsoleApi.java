@@ -38,6 +38,7 @@ final class ConsoleApi {
     private final Semaphore operatorQueries = new Semaphore(8);
     private final Semaphore otherQueries = new Semaphore(4);
     private final Semaphore operations = new Semaphore(4);
+    private final Semaphore erasures = new Semaphore(2);
     private final Semaphore reads = new Semaphore(3);
     private final Semaphore tails = new Semaphore(4);
 
@@ -91,6 +92,9 @@ final class ConsoleApi {
                     call.start(
                             operations, client -> new OperationRequest(client, parameters).run());
                 }
+                case "erase" ->
+                        call.start(erasures, client -> ErasureRequests.erase(client, parameters));
+                case "receipt" -> call.start(queries, ErasureRequests::receipt);
                 default ->
                         throw new ConsoleError(
                                 ErrorCode.NOT_FOUND, "there is no such request; reload the page");
@@ -151,6 +155,7 @@ final class ConsoleApi {
                 .put("user", access.isEnabled() ? user.name() : "")
                 .put("mayRead", user.has(Permission.READ))
                 .put("mayOperate", user.has(Permission.OPERATE))
+                .put("mayErase", user.has(Permission.ERASE))
                 .put("warnings", access.warnings());
     }
 

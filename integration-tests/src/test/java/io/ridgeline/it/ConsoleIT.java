@@ -14,6 +14,7 @@ import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.Position;
+import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamPage;
@@ -472,6 +473,64 @@ class ConsoleIT {
         browser.press("nav [href$=audit]");
         browser.awaitText(ROWS, "alice", "SkipEvent", "malicious");
         browser.screenshot("audit");
+    }
+
+    @Test
+    void eventsAreErasedAfterADryRunAndAConfirmation() {
+        String stream = "patient " + MARKUP;
+        client.append(stream)
+                .event(EventData.json("Admitted", "1").withTag("name", "Ada =" + MARKUP))
+                .event("Examined", "2")
+                .send();
+        Browser browser = enterToken(admin, "erasure");
+        browser.press("nav [href$='by=tag']");
+        browser.type("[name=tagKey]", "name");
+        browser.type("[name=tagValue]", "Ada");
+        dryRun(browser);
+        browser.awaitText("#outcome", "0 events");
+        browser.awaitCount("#execute", 0);
+        browser.type("[name=tagValue]", " =" + MARKUP);
+        dryRun(browser);
+        browser.awaitText("#outcome", "1 event in 1 stream would be erased", stream);
+        assertThat(browser.texts("main img")).isEmpty();
+        assertThat(browser.evaluate("location.href").asText()).doesNotContain("Ada");
+        browser.press("#execute");
+        assertThat(erased(stream)).as("without the confirmation").containsExactly(false, false);
+
+        browser.type("#understood", " ");
+        browser.awaitText("#receipt", "n3");
+        browser.screenshot("erasure");
+        browser.press("#execute");
+        browser.awaitText("#outcome", "Done", "1 event in 1 stream erased");
+        assertThat(erased(stream)).containsExactly(true, false);
+        browser.awaitText(
+                "#receipt", "All erasures are finished", "n1", "n2", "n3", "Out of reach");
+
+        browser.open(console() + "#/events?prefix=patient&type=Examined");
+        browser.press(ROWS + " button");
+        browser.press("dialog [href*=erasure]");
+        dryRun(browser);
+        browser.type("#understood", " ");
+        browser.press("#execute");
+        browser.awaitText("#outcome", "Done");
+        assertThat(erased(stream)).containsExactly(true, true);
+    }
+
+    private static List<Boolean> erased(String stream) {
+        try (var events = client.read(Source.stream(stream)).linearizable().stream()) {
+            return events.map(RecordedEvent::isErased).toList();
+        }
+    }
+
+    @Test
+    void anErasureIsADryRunByDefaultAndNeedsItsRole() {
+        String orders = "{'by':'stream', 'stream':'orders-1042'";
+        awaitAnswer(admin, "erase", orders + "}", "\"dryRun\":true", "\"events\":" + ORDER_EVENTS);
+        awaitAnswer(admin, "erase", "{'by':'key', 'key':'orders-1042'}", "\"streams\":1");
+        awaitAnswer(admin, "erase", "{'by':'key', 'execute':true}", "INVALID_REQUEST");
+        awaitAnswer("", "erase", orders + ", 'execute':true}", "PERMISSION_DENIED");
+        awaitAnswer("", "receipt", "{}", "outOfReach");
+        awaitAnswer(reader, "receipt", "{}", "PERMISSION_DENIED");
     }
 
     @Test

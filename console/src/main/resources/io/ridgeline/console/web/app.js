@@ -8,6 +8,7 @@ import { toneOf, watchCluster } from './cluster.js';
 import { counted, sentence } from './format.js';
 import { badge, errorNotice, link, onSubmit } from './widgets.js';
 import { audit } from './views/audit.js';
+import { erasure } from './views/erasure.js';
 import { events } from './views/events.js';
 import { groups } from './views/groups.js';
 import { operations } from './views/operations.js';
@@ -28,8 +29,8 @@ let isUpdateDue = false;
 function allowedViews() {
   const forReaders = session.mayRead ? { events } : {};
   return session.mayOperate
-    ? { overview, partitions, subscribers, groups, streams, ...forReaders, operations, audit }
-    : { ...forReaders, ...(session.mayRead && { groups }), overview: members };
+    ? { overview, partitions, subscribers, groups, streams, ...forReaders, operations, erasure, audit }
+    : { ...forReaders, ...(session.mayRead && { groups }), ...(session.mayErase && { erasure }), overview: members };
 }
 
 function update() {

@@ -27,6 +27,24 @@ export const field = (label, name, value = '', placeholder = '') => html`
     <input name=${name} value=${value} placeholder=${placeholder} autocomplete="off" autocapitalize="off" spellcheck="false">
   </label>`;
 
+/**
+ * Shows a field of an operation.
+ * @param {{ name: string, label: string, hint?: string, list?: string, isFlag?: boolean, isOptional?: boolean }} field
+ * @param {string | undefined} value
+ */
+export const input = ({ name, label, hint, list, isFlag, isOptional }, value) => isFlag
+  ? html`<label class="flag"><input type="checkbox" name=${name} value="true">${label}</label>`
+  : html`<label>${label}
+      <input name=${name} value=${value} placeholder=${hint} list=${list ?? nothing} ?required=${!isOptional} autocomplete="off" autocapitalize="off">
+    </label>`;
+
+/** Shows the button that executes an operation after its dry run. */
+export const confirmation = ({ title, isFinal }, execute) => html`
+  <form @submit=${onSubmit(execute)}>
+    ${isFinal ? html`<label class="flag"><input id="understood" type="checkbox" required>I understand that this cannot be undone.</label>` : nothing}
+    <button id="execute" class=${isFinal ? 'danger' : 'primary'}>${title}</button>
+  </form>`;
+
 /** The tone is good, warning, critical or empty. */
 export const badge = (text, tone = '') => html`<span class="badge ${tone}">${text}</span>`;
 

@@ -114,5 +114,6 @@ function details(event, session) {
       ['Tags', event.tags.length ? event.tags.map((tag) => badge(tag)) : '–'],
     ])}
     ${content('Data', event.data)} ${content('Metadata', event.metadata)}
-    ${session.mayOperate ? html`<a href=${link('operations', { operation: 'skip', partition, sequence })}>Skip this event…</a>` : nothing}`;
+    ${session.mayOperate ? html`<a href=${link('operations', { operation: 'skip', partition, sequence })}>Skip this event…</a>` : nothing}
+    ${session.mayErase ? html`<p><a href=${link('erasure', { by: 'event', id: event.id, partitionKey })}>Erase this event…</a></p>` : nothing}`;
 }

@@ -2,7 +2,7 @@
 import { html, nothing } from '../template.js';
 import { ask } from '../api.js';
 import { partitionName } from '../format.js';
-import { errorNotice, link, onSubmit } from '../widgets.js';
+import { confirmation, errorNotice, input, link, onSubmit } from '../widgets.js';
 
 const PARTITIONS = { name: 'partitions', label: 'Partitions', hint: '0, 3, system or all' };
 const PARTITION = { name: 'partition', label: 'Partition' };
@@ -106,12 +106,6 @@ const menu = (current, partitions) => html`
         <a href=${link('operations', { operation: id, partitions })} aria-current=${id === current.id ? 'page' : nothing}>${title}</a>`)}`)}
   </nav>`;
 
-const input = ({ name, label, hint, list, isFlag, isOptional }, value) => isFlag
-  ? html`<label class="flag"><input type="checkbox" name=${name} value="true">${label}</label>`
-  : html`<label>${label}
-      <input name=${name} value=${value} placeholder=${hint} list=${list ?? nothing} ?required=${!isOptional} autocomplete="off" autocapitalize="off">
-    </label>`;
-
 function outcome({ request, busy, error, result }) {
   if (busy) return html`<p class="notice">Running…</p>`;
   if (error) return html`${errorNotice(error)} ${request.execute ? html`<p>The audit records show whether it took effect.</p>` : nothing}`;
@@ -122,9 +116,3 @@ function outcome({ request, busy, error, result }) {
     ${list('Problems', 'warning', result.problems)}
     ${result.dryRun ? list('Dry run: nothing has changed yet', '', result.steps) : list('Done', 'good', result.steps)}`;
 }
-
-const confirmation = ({ title, isFinal }, execute) => html`
-  <form @submit=${onSubmit(execute)}>
-    ${isFinal ? html`<label class="flag"><input id="understood" type="checkbox" required>I understand that this cannot be undone.</label>` : nothing}
-    <button id="execute" class=${isFinal ? 'danger' : 'primary'}>${title}</button>
-  </form>`;

@@ -1,0 +1,38 @@
+package io.ridgeline.console;
+
+import io.ridgeline.admin.json.ErasureJson;
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.client.Erase;
+import io.ridgeline.client.RidgelineClient;
+
+/// Answers the requests that erase events, and that ask for the receipt.
+final class ErasureRequests {
+    private ErasureRequests() {}
+
+    /// Erases events, or counts them in a dry run, which is the default.
+    static JsonFields erase(RidgelineClient client, Parameters parameters) {
+        Erase events = selection(parameters);
+        return parameters.flag("execute")
+                ? ErasureJson.result(client.erasures().erase(events), false)
+                : ErasureJson.result(client.erasures().preview(events), true);
+    }
+
+    static JsonFields receipt(RidgelineClient client) {
+        return ErasureJson.receipt(client.erasures().receipt());
+    }
+
+    /// Spaces at the ends belong to names and tags.
+    private static Erase selection(Parameters parameters) {
+        Erase events =
+                switch (parameters.required("by")) {
+                    case "stream" -> Erase.stream(parameters.text("stream"));
+                    case "key" -> Erase.key(parameters.text("key"));
+                    case "tag" -> Erase.tag(parameters.text("tagKey"), parameters.text("tagValue"));
+                    case "event" -> Erase.event(parameters.id("id"));
+                    default ->
+                            throw new IllegalArgumentException(
+                                    "there is no such selection; reload the page");
+                };
+        return events.underKey(parameters.text("partitionKey"));
+    }
+}
