@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ridgeline.client.AccessDeniedException;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.GroupMember;
@@ -22,6 +23,7 @@ import io.ridgeline.client.Tag;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -36,6 +38,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -91,6 +94,29 @@ class StoredDataIT {
                 checkWrites(client);
                 checkNewGroup(client);
             }
+        }
+    }
+
+    @Test
+    void theBackupsOfAReleaseCanBeScrubbed() throws IOException, SQLException {
+        try (StoredCluster stored = new StoredCluster(Path.of("7dbcdf86/one-node.tar.gz"))) {
+            stored.start();
+            Node node = stored.nodes().getFirst();
+            try (RidgelineClient client = stored.connect("admin.token")) {
+                assertThat(client.operations().finishUpgrade()).isEmpty();
+                await().atMost(PATIENCE)
+                        .until(() -> client.operations().upgradeStatus().isFinished());
+                client.erasures().erase(Erase.stream("account-1"));
+            }
+            Path manifest = stored.folder().resolve("backups/backup-000001/manifest");
+            String before = Files.readString(manifest, StandardCharsets.ISO_8859_1);
+
+            stored.run(node, "backup", "scrub", "backups");
+
+            assertThat(Files.readString(manifest, StandardCharsets.ISO_8859_1))
+                    .startsWith("ridgeline backup 1")
+                    .isNotEqualTo(before);
+            stored.run(node, "backup", "verify", "backups", "--restore");
         }
     }
 
