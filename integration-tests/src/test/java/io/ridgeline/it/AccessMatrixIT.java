@@ -594,6 +594,8 @@ class AccessMatrixIT {
                 "nodes subscribers audit streams operation");
         put(rows, Audience.READERS, "POST /console/api", "event");
         put(rows, Audience.ANY_ROLE, "POST /console/api", "groups");
+        put(rows, Audience.ERASERS_OF_THE_STREAM, "POST /console/api", "erase");
+        put(rows, Audience.ERASERS_AND_OPERATORS, "POST /console/api", "receipt");
         put(rows, Audience.ANY_ROLE_FOR_THE_STREAM, "POST /console/api", "group");
         put(rows, Audience.READERS_OF_THE_STREAM, "POST /console/api", "events tail");
         String console =
@@ -622,7 +624,7 @@ class AccessMatrixIT {
     private static boolean isAdmitted(HttpClient http, Caller caller, String route) {
         String[] words = route.split(" ", -1);
         String body =
-                "{\"stream\": \"%s\", \"partition\": \"0\", \"sequence\": \"0\", \"group\": \"%s\"}"
+                "{\"by\": \"stream\", \"stream\": \"%s\", \"partition\": \"0\", \"sequence\": \"0\", \"group\": \"%s\"}"
                         .formatted(FOREIGN, GROUP);
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(
@@ -682,6 +684,8 @@ class AccessMatrixIT {
                 "",
                 "appendToStream appendEvents appendTransaction putStreamMetadata");
         put(rows, Audience.TRIMMERS_OF_THE_STREAM, "", "trimStream");
+        put(rows, Audience.ERASERS_OF_THE_STREAM, "", "erase");
+        put(rows, Audience.ERASERS_AND_OPERATORS, "", "getErasureReceipt");
         put(rows, Audience.ANY_ROLE_FOR_THE_STREAM, "", "createGroup");
         String event = "{'stream':'foreign-http','type':'Happened'}";
         Map<String, String> bodies =
@@ -698,6 +702,8 @@ class AccessMatrixIT {
                         "{'stream':'foreign-http'}",
                         "joinGroup",
                         "{'timeoutSeconds':1}",
+                        "erase",
+                        "{'stream':'foreign-http','dryRun':true}",
                         "acknowledgeBatch",
                         "{'batch':'1'}");
         Http http = new Http(node.managementPort());

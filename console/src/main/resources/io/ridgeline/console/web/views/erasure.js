@@ -15,10 +15,10 @@ import { badge, confirmation, errorNotice, input, link, onSubmit, table } from '
 const ONE_KEY = { name: 'partitionKey', label: 'Partition key', hint: 'all keys', isOptional: true };
 
 const SELECTIONS = [
-  { id: 'stream', title: 'A stream', fields: [{ name: 'stream', label: 'Stream' }, { ...ONE_KEY, hint: 'the stream' }] },
-  { id: 'key', title: 'A partition key', fields: [{ name: 'key', label: 'Partition key' }] },
-  { id: 'tag', title: 'A tag', fields: [{ name: 'tagKey', label: 'Key of the tag' }, { name: 'tagValue', label: 'Value' }, ONE_KEY] },
-  { id: 'event', title: 'An event', fields: [{ name: 'id', label: 'Event id' }, ONE_KEY] },
+  { id: 'stream', title: 'By stream', fields: [{ name: 'stream', label: 'Stream' }, { ...ONE_KEY, hint: 'the stream' }] },
+  { id: 'key', title: 'By partition key', fields: [{ name: 'key', label: 'Partition key' }] },
+  { id: 'tag', title: 'By tag', fields: [{ name: 'tagKey', label: 'Key of the tag' }, { name: 'tagValue', label: 'Value' }, ONE_KEY] },
+  { id: 'event', title: 'By id', fields: [{ name: 'id', label: 'Event id' }, ONE_KEY] },
 ];
 
 const STATES = {
@@ -83,7 +83,7 @@ export function erasure({ parameters, session, signal, update }) {
           <a href=${link('erasure', { by: id })} aria-current=${id === selection.id ? 'page' : nothing}>${title}</a>`)}
       </nav>
       <section class="card">
-        <h2>Erase ${selection.title.toLowerCase()}</h2>
+        <h2>Erase events ${selection.title.toLowerCase()}</h2>
         <p>Destroys the data, metadata and tags of events on all replicas. Readers get placeholders instead. To free space, trim.</p>
         <form @submit=${onSubmit(dryRun)} @input=${discardDryRun}>
           <fieldset ?disabled=${run.busy}>
