@@ -23,7 +23,12 @@ public record Report(
         Activity activity,
         List<Progress> ranges,
         @Nullable List<ParkedStream> parked) {
-    /// One call of a member.
+    /// {@return the same report with other parked streams}
+public Report withParked(List<ParkedStream> others) {
+return new Report(session, term, sequence, sentAtNanos, revision, isLeaving, activity, ranges, others);
+}
+
+/// One call of a member.
     ///
     /// @param groupId tells groups of the same name apart
     /// @param id random, and not 0

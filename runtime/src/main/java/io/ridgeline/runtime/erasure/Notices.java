@@ -39,7 +39,7 @@ final class Notices {
                             .transactions(first, Direction.FORWARD, log.lastIndex(), PAGE_BYTES)) {
                 Transaction transaction = entry.transaction();
                 for (Events event = transaction.events(); event.next(); ) {
-                    if (left.remove(event.sequence())) {
+                    if (left.remove(event.sequence()) && Selector.isOfClient(event.stream())) {
                         add(
                                 event.version(),
                                 ranges.computeIfAbsent(
@@ -57,7 +57,9 @@ final class Notices {
                 .toList();
     }
 
-    private static void add(long version, List<long[]> ranges) {
+    
+
+private static void add(long version, List<long[]> ranges) {
         if (!ranges.isEmpty() && ranges.getLast()[1] == version - 1) {
             ranges.getLast()[1] = version;
         } else {

@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.erasure;
 
+import io.grpc.Deadline;
+
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.runtime.append.AppendRefusals;
@@ -82,14 +84,27 @@ final class PartitionEraser {
 
     private void flush(boolean isDryRun) {
         if (!selected.isEmpty() && !isDryRun) {
-            announce(append(0));
+            // First, because a repeated call does not select the erased events again.
+eraseParkedErrors();
+announce(append(0));
         }
         tally.add(selected.size(), streams);
         selected.clear();
         streams.clear();
     }
 
-    /// Erases the prepared copies of all transactions over several keys, if there are any.
+    private void eraseParkedErrors() {
+if (streams.contains(ParkedErrors.STREAM)) {
+return;
+}
+Selector errors = Selector.ofParkedErrors(streams);
+Tally uncounted = new Tally(Deadline.after(1, TimeUnit.DAYS));
+for (LogView each : new LogViews(reads).take(errors.key())) {
+new PartitionEraser(context, reads, each, uncounted).erase(errors, false);
+}
+}
+
+/// Erases the prepared copies of all transactions over several keys, if there are any.
     void erasePreparedCopies() {
         catchUp();
         Transaction _ = append(log.lastIndex());

@@ -91,7 +91,13 @@ record Selector(@Nullable String key, Predicate<Events> isWanted, Scan scan) {
         return new UUID(id.getLong(), id.getLong());
     }
 
-    private static Selector ofStream(StreamKey stream) {
+    /// {@return the errors with which groups have parked some streams}
+static Selector ofParkedErrors(Set<StreamKey> streams) {
+Set<ByteBuffer> names = streams.stream().map(ParkedErrors::nameOf).collect(Collectors.toSet());
+return new Selector(ParkedErrors.STREAM.partitionKey(), event -> names.contains(event.metadata()), (reader, lastIndex, receiver) -> scanStream(ParkedErrors.STREAM, reader, lastIndex, receiver));
+}
+
+private static Selector ofStream(StreamKey stream) {
         StreamKey metadata =
                 new StreamKey(stream.partitionKey(), MetadataStreams.of(stream.stream()));
         return new Selector(
@@ -125,9 +131,7 @@ record Selector(@Nullable String key, Predicate<Events> isWanted, Scan scan) {
     }
 
     private static Selector ofQuery(@Nullable String key, Query query) {
-        return new Selector(
-                key,
-                query::matches,
+        return new Selector(key, event -> isOfClient(event.stream()) && query.matches(event),
                 key == null
                         ? inAllKeys(new Selection(List.of(), query))
                         : inOneKey(new Search(key, query, -1)));
@@ -161,7 +165,7 @@ record Selector(@Nullable String key, Predicate<Events> isWanted, Scan scan) {
     private static Selector ofEvent(@Nullable String key, UUID id) {
         return new Selector(
                 key,
-                event -> event.id().equals(id),
+                event -> isOfClient(event.stream()) && event.id().equals(id),
                 (reader, lastIndex, receiver) ->
                         (key == null
                                         ? reader.event(id, lastIndex)
@@ -172,11 +176,15 @@ record Selector(@Nullable String key, Predicate<Events> isWanted, Scan scan) {
                                 }));
     }
 
-    /// {@return whether an event is still to be erased} The streams of the system are never erased.
+    static boolean isOfClient(String stream) {
+return !MetadataStreams.subjectOf(stream).startsWith("$");
+}
+
+/// {@return whether an event is still to be erased}
     boolean matches(Transaction transaction, Events event) {
         return (key == null || key.equals(transaction.partitionKey()))
                 && !event.isErased()
-                && !MetadataStreams.subjectOf(event.stream()).startsWith("$")
+                
                 && isWanted.test(event);
     }
 }

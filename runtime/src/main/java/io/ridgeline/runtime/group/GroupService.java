@@ -221,7 +221,7 @@ public final class GroupService {
                 Kind.LIST_PARKED,
                 request,
                 caller,
-                ListParkedStreamsResponse.parser());
+                ListParkedStreamsResponse.parser()).thenCompose(page -> lookUp(() -> page.toBuilder().clearStreams().addAllStreams(ParkedErrors.fillIn(page.getStreamsList(), reads)).build()));
     }
 
     public CompletableFuture<AwaitGroupResponse> await(
@@ -310,17 +310,24 @@ public final class GroupService {
             RetryParkedStreamsRequest request, CallAccess caller) {
         requireValid(request.getSelection());
         return command(
-                request.getGroup(), Kind.RETRY, request, caller, ParkedStreamsChange.parser());
+                request.getGroup(), Kind.RETRY, request, caller, ParkedStreamsChange.parser()).thenCompose(this::withErrors);
     }
 
     public CompletableFuture<ParkedStreamsChange> skip(
             SkipParkedEventsRequest request, CallAccess caller) {
         requireValid(request.getSelection());
         return command(
-                request.getGroup(), Kind.SKIP, request, caller, ParkedStreamsChange.parser());
+                request.getGroup(), Kind.SKIP, request, caller, ParkedStreamsChange.parser()).thenCompose(this::withErrors);
     }
 
-    private static void requireValid(ParkedSelection selection) {
+    /// The command has taken effect, so it must not fail for lack of the errors.
+private CompletableFuture<ParkedStreamsChange> withErrors(ParkedStreamsChange change) {
+return CompletableFuture.completedFuture(change.getStreamsList())
+.thenCompose(streams -> lookUp(() -> change.toBuilder().clearStreams().addAllStreams(ParkedErrors.fillIn(streams, reads)).build()))
+.exceptionally(_ -> change);
+}
+
+private static void requireValid(ParkedSelection selection) {
         requireAtMost("selection.streams", selection.getStreamsCount(), STREAMS_MAX);
         if (selection.getAll() == (selection.getStreamsCount() > 0)) {
             throw RefusedException.invalid("selection", "needs either streams or all");

@@ -60,7 +60,7 @@ final class ErasureScenarios {
                 scenario(
                         "Z7: an erasure is damaged",
                         ErasureScenarios::damaged,
-                        "DAMAGED_ERASURE_STOPS_READS"),
+                        "REPAIRED_ERASURE_COUNTS"),
                 scenario(
                         "Z8: a condition follows an erasure through a takeover",
                         ErasureScenarios::condition,

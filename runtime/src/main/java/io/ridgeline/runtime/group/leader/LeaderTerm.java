@@ -35,6 +35,7 @@ final class LeaderTerm implements GroupLeader.Host {
     private final GroupStatuses statuses;
     private final GroupAwaits awaits = new GroupAwaits();
     private final GroupLeader leader;
+private final ParkedErrors errors;
     private final List<Unanswered> unanswered = new ArrayList<>();
 
     /// With whether a search might get further than the last one.
@@ -55,6 +56,7 @@ final class LeaderTerm implements GroupLeader.Host {
         context = node.context();
         this.stream = stream;
         this.directives = directives;
+errors = new ParkedErrors(context);
         lags =
                 new LagMonitor(
                         node,
@@ -70,7 +72,7 @@ final class LeaderTerm implements GroupLeader.Host {
     }
 
     void onReport(NodeId from, Report report) {
-        leader.onReport(from, report, System.nanoTime());
+        leader.onReport(from, errors.extract(report), System.nanoTime());
     }
 
     void onRequest(LeaderRequest request, Consumer<LeaderRequest.Answer> reply) {
@@ -103,6 +105,7 @@ final class LeaderTerm implements GroupLeader.Host {
     ///
     /// @throws RefusedException if the term must end
     void endTurn() {
+errors.awaitStored();
         for (GroupLeader.Write write; (write = leader.nextWrite(System.nanoTime())) != null; ) {
             boolean hadAppended = mayHaveAppended;
             mayHaveAppended |= write.event() != null;
