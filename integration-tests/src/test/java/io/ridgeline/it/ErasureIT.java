@@ -1,8 +1,5 @@
 package io.ridgeline.it;
 
-import io.ridgeline.client.ParkedStream;
-import io.ridgeline.client.ParkedSelection;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +17,8 @@ import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.LayoutChange;
+import io.ridgeline.client.ParkedSelection;
+import io.ridgeline.client.ParkedStream;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
@@ -39,6 +38,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
@@ -306,32 +307,45 @@ class ErasureIT {
         assertThat(cli().run("streams").out()).contains("visitor-1").doesNotContain("$eras");
     }
 
-@Test
-void theErrorOfAParkedStreamIsErasedWithItsEvent() {
-client.append("parked-1").event(marked("QUOTED")).send();
-client.append("parked-2").event(marked("other")).send();
-List<String> handled = new CopyOnWriteArrayList<>();
-AtomicBoolean isFixed = new AtomicBoolean();
-Supplier<List<String>> errors = () -> client.groups().parked("quoting", "", 10).streams().stream().map(ParkedStream::error).toList();
-try (GroupMember _ = client.group("quoting").streamPrefix("parked-").shared().attempts(1).listener(new GroupMember.Listener() {}).start(event -> {
-if (!isFixed.get()) {
-throw new IllegalStateException("cannot parse " + event.dataText());
-}
-handled.add(event.stream());
-})) {
-until(() -> assertThat(errors.get()).hasSize(2).allMatch(error -> error.contains("cannot parse")));
+    @Test
+    void theErrorOfAParkedStreamIsErasedWithItsEvent() {
+        client.append("parked-1").event(marked("QUOTED")).send();
+        client.append("parked-2").event(marked("other")).send();
+        List<String> handled = new CopyOnWriteArrayList<>();
+        AtomicBoolean isFixed = new AtomicBoolean();
+        Supplier<List<String>> errors =
+                () ->
+                        client.groups().parked("quoting", "", 10).streams().stream()
+                                .map(ParkedStream::error)
+                                .toList();
+        try (GroupMember _ =
+                client.group("quoting")
+                        .streamPrefix("parked-")
+                        .shared()
+                        .attempts(1)
+                        .listener(new GroupMember.Listener() {})
+                        .start(event -> {
+                            if (!isFixed.get()) {
+                                throw new IllegalStateException("cannot parse " + event.dataText());
+                            }
+                            handled.add(event.stream());
+                        })) {
+            until(() ->
+                    assertThat(errors.get())
+                            .hasSize(2)
+                            .allMatch(error -> error.contains("cannot parse")));
 
-assertThat(client.erasures().erase(Erase.tag("said", "QUOTED-tag")).events()).isOne();
+            assertThat(client.erasures().erase(Erase.tag("said", "QUOTED-tag")).events()).isOne();
 
-assertThat(errors.get()).map(String::isEmpty).containsExactly(true, false);
-isFixed.set(true);
-client.groups().retry("quoting", ParkedSelection.ALL);
-client.append("parked-1").event(marked("other")).send();
-until(() -> assertThat(handled).containsExactlyInAnyOrder("parked-1", "parked-2"));
-}
-until(() -> assertThat(client.erasures().receipt().isFinished()).isTrue());
-assertThat(placesWith("QUOTED")).isEmpty();
-}
+            assertThat(errors.get()).map(String::isEmpty).containsExactly(true, false);
+            isFixed.set(true);
+            client.groups().retry("quoting", ParkedSelection.ALL);
+            client.append("parked-1").event(marked("other")).send();
+            until(() -> assertThat(handled).containsExactlyInAnyOrder("parked-1", "parked-2"));
+        }
+        until(() -> assertThat(client.erasures().receipt().isFinished()).isTrue());
+        assertThat(placesWith("QUOTED")).isEmpty();
+    }
 
     @Test
     void twoLargeErasuresAtOnceLeaveNoEventAndNoStreamWithoutANotice() {

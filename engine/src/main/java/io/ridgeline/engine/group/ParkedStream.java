@@ -39,11 +39,12 @@ public record ParkedStream(
     }
 
     /// {@return the same state without the error}
-public ParkedStream withoutError() {
-return new ParkedStream(stream, state, version, ordinal, attempts, "", parkedMicros, revision);
-}
+    public ParkedStream withoutError() {
+        return new ParkedStream(
+                stream, state, version, ordinal, attempts, "", parkedMicros, revision);
+    }
 
-/// {@return the stream after an operator's command}
+    /// {@return the stream after an operator's command}
     public ParkedStream continued(State next, long inRevision) {
         return new ParkedStream(
                 stream, next, version, ordinal, attempts, "", parkedMicros, inRevision);

@@ -24,11 +24,20 @@ public record Report(
         List<Progress> ranges,
         @Nullable List<ParkedStream> parked) {
     /// {@return the same report with other parked streams}
-public Report withParked(List<ParkedStream> others) {
-return new Report(session, term, sequence, sentAtNanos, revision, isLeaving, activity, ranges, others);
-}
+    public Report withParked(List<ParkedStream> others) {
+        return new Report(
+                session,
+                term,
+                sequence,
+                sentAtNanos,
+                revision,
+                isLeaving,
+                activity,
+                ranges,
+                others);
+    }
 
-/// One call of a member.
+    /// One call of a member.
     ///
     /// @param groupId tells groups of the same name apart
     /// @param id random, and not 0

@@ -10,16 +10,19 @@ public final class InternalStreams {
     public static final String GROUPS = "$groups";
 
     /// The stream with the errors of parked streams, under the key of the groups.
-public static final String PARKED_ERRORS = "$groups/errors";
+    public static final String PARKED_ERRORS = "$groups/errors";
 
-/// The stream of the rules of retention, and its partition key.
+    /// The stream of the rules of retention, and its partition key.
     public static final String RETENTION = "$retention";
 
     private InternalStreams() {}
 
     /// {@return whether a stream is one of these}
     public static boolean contains(String stream) {
-        return stream.equals(SCHEMAS) || stream.equals(GROUPS) || stream.equals(PARKED_ERRORS) || stream.equals(RETENTION);
+        return stream.equals(SCHEMAS)
+                || stream.equals(GROUPS)
+                || stream.equals(PARKED_ERRORS)
+                || stream.equals(RETENTION);
     }
 
     /// {@return whether lists of streams and exports leave a stream out}

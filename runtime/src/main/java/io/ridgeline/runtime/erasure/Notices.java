@@ -57,9 +57,7 @@ final class Notices {
                 .toList();
     }
 
-    
-
-private static void add(long version, List<long[]> ranges) {
+    private static void add(long version, List<long[]> ranges) {
         if (!ranges.isEmpty() && ranges.getLast()[1] == version - 1) {
             ranges.getLast()[1] = version;
         } else {

@@ -1,12 +1,12 @@
 package io.ridgeline.runtime.erasure;
 
 import io.grpc.Deadline;
-
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.runtime.append.AppendRefusals;
 import io.ridgeline.runtime.append.InternalAppend;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.group.leader.ParkedErrors;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
@@ -85,8 +85,8 @@ final class PartitionEraser {
     private void flush(boolean isDryRun) {
         if (!selected.isEmpty() && !isDryRun) {
             // First, because a repeated call does not select the erased events again.
-eraseParkedErrors();
-announce(append(0));
+            eraseParkedErrors();
+            announce(append(0));
         }
         tally.add(selected.size(), streams);
         selected.clear();
@@ -94,17 +94,17 @@ announce(append(0));
     }
 
     private void eraseParkedErrors() {
-if (streams.contains(ParkedErrors.STREAM)) {
-return;
-}
-Selector errors = Selector.ofParkedErrors(streams);
-Tally uncounted = new Tally(Deadline.after(1, TimeUnit.DAYS));
-for (LogView each : new LogViews(reads).take(errors.key())) {
-new PartitionEraser(context, reads, each, uncounted).erase(errors, false);
-}
-}
+        if (streams.contains(ParkedErrors.STREAM)) {
+            return;
+        }
+        Selector errors = Selector.ofParkedErrors(streams);
+        Tally uncounted = new Tally(Deadline.after(1, TimeUnit.DAYS));
+        for (LogView each : new LogViews(reads).take(errors.key())) {
+            new PartitionEraser(context, reads, each, uncounted).erase(errors, false);
+        }
+    }
 
-/// Erases the prepared copies of all transactions over several keys, if there are any.
+    /// Erases the prepared copies of all transactions over several keys, if there are any.
     void erasePreparedCopies() {
         catchUp();
         Transaction _ = append(log.lastIndex());

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.EraseRequest;
 import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.group.leader.ParkedErrors;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Query;
@@ -18,8 +19,10 @@ import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.Selection;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The events that a request wants erased. Unlike a read, it also finds trimmed and skipped events.
@@ -92,12 +95,17 @@ record Selector(@Nullable String key, Predicate<Events> isWanted, Scan scan) {
     }
 
     /// {@return the errors with which groups have parked some streams}
-static Selector ofParkedErrors(Set<StreamKey> streams) {
-Set<ByteBuffer> names = streams.stream().map(ParkedErrors::nameOf).collect(Collectors.toSet());
-return new Selector(ParkedErrors.STREAM.partitionKey(), event -> names.contains(event.metadata()), (reader, lastIndex, receiver) -> scanStream(ParkedErrors.STREAM, reader, lastIndex, receiver));
-}
+    static Selector ofParkedErrors(Set<StreamKey> streams) {
+        Set<ByteBuffer> names =
+                streams.stream().map(ParkedErrors::nameOf).collect(Collectors.toSet());
+        return new Selector(
+                ParkedErrors.STREAM.partitionKey(),
+                event -> names.contains(event.metadata()),
+                (reader, lastIndex, receiver) ->
+                        scanStream(ParkedErrors.STREAM, reader, lastIndex, receiver));
+    }
 
-private static Selector ofStream(StreamKey stream) {
+    private static Selector ofStream(StreamKey stream) {
         StreamKey metadata =
                 new StreamKey(stream.partitionKey(), MetadataStreams.of(stream.stream()));
         return new Selector(
@@ -131,7 +139,9 @@ private static Selector ofStream(StreamKey stream) {
     }
 
     private static Selector ofQuery(@Nullable String key, Query query) {
-        return new Selector(key, event -> isOfClient(event.stream()) && query.matches(event),
+        return new Selector(
+                key,
+                event -> isOfClient(event.stream()) && query.matches(event),
                 key == null
                         ? inAllKeys(new Selection(List.of(), query))
                         : inOneKey(new Search(key, query, -1)));
@@ -177,14 +187,13 @@ private static Selector ofStream(StreamKey stream) {
     }
 
     static boolean isOfClient(String stream) {
-return !MetadataStreams.subjectOf(stream).startsWith("$");
-}
+        return !MetadataStreams.subjectOf(stream).startsWith("$");
+    }
 
-/// {@return whether an event is still to be erased}
+    /// {@return whether an event is still to be erased}
     boolean matches(Transaction transaction, Events event) {
         return (key == null || key.equals(transaction.partitionKey()))
                 && !event.isErased()
-                
                 && isWanted.test(event);
     }
 }

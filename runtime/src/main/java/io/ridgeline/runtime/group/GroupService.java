@@ -39,6 +39,7 @@ import io.ridgeline.runtime.group.feed.NewEventWatcher;
 import io.ridgeline.runtime.group.leader.LeaderLink;
 import io.ridgeline.runtime.group.leader.LeaderRequest;
 import io.ridgeline.runtime.group.leader.LeaderRequest.Kind;
+import io.ridgeline.runtime.group.leader.ParkedErrors;
 import io.ridgeline.runtime.group.member.MemberDependencies;
 import io.ridgeline.runtime.group.member.Members;
 import io.ridgeline.runtime.memory.MemoryShare;
@@ -217,11 +218,18 @@ public final class GroupService {
         caller.requireAnyRole("ListParkedStreams");
         requireAtMost("limit", request.getLimit(), STREAMS_MAX);
         return query(
-                request.getGroup(),
-                Kind.LIST_PARKED,
-                request,
-                caller,
-                ListParkedStreamsResponse.parser()).thenCompose(page -> lookUp(() -> page.toBuilder().clearStreams().addAllStreams(ParkedErrors.fillIn(page.getStreamsList(), reads)).build()));
+                        request.getGroup(),
+                        Kind.LIST_PARKED,
+                        request,
+                        caller,
+                        ListParkedStreamsResponse.parser())
+                .thenCompose(page ->
+                        lookUp(() ->
+                                page.toBuilder()
+                                        .clearStreams()
+                                        .addAllStreams(
+                                                ParkedErrors.fillIn(page.getStreamsList(), reads))
+                                        .build()));
     }
 
     public CompletableFuture<AwaitGroupResponse> await(
@@ -310,24 +318,34 @@ public final class GroupService {
             RetryParkedStreamsRequest request, CallAccess caller) {
         requireValid(request.getSelection());
         return command(
-                request.getGroup(), Kind.RETRY, request, caller, ParkedStreamsChange.parser()).thenCompose(this::withErrors);
+                        request.getGroup(),
+                        Kind.RETRY,
+                        request,
+                        caller,
+                        ParkedStreamsChange.parser())
+                .thenCompose(this::withErrors);
     }
 
     public CompletableFuture<ParkedStreamsChange> skip(
             SkipParkedEventsRequest request, CallAccess caller) {
         requireValid(request.getSelection());
-        return command(
-                request.getGroup(), Kind.SKIP, request, caller, ParkedStreamsChange.parser()).thenCompose(this::withErrors);
+        return command(request.getGroup(), Kind.SKIP, request, caller, ParkedStreamsChange.parser())
+                .thenCompose(this::withErrors);
     }
 
     /// The command has taken effect, so it must not fail for lack of the errors.
-private CompletableFuture<ParkedStreamsChange> withErrors(ParkedStreamsChange change) {
-return CompletableFuture.completedFuture(change.getStreamsList())
-.thenCompose(streams -> lookUp(() -> change.toBuilder().clearStreams().addAllStreams(ParkedErrors.fillIn(streams, reads)).build()))
-.exceptionally(_ -> change);
-}
+    private CompletableFuture<ParkedStreamsChange> withErrors(ParkedStreamsChange change) {
+        return CompletableFuture.completedFuture(change.getStreamsList())
+                .thenCompose(streams ->
+                        lookUp(() ->
+                                change.toBuilder()
+                                        .clearStreams()
+                                        .addAllStreams(ParkedErrors.fillIn(streams, reads))
+                                        .build()))
+                .exceptionally(_ -> change);
+    }
 
-private static void requireValid(ParkedSelection selection) {
+    private static void requireValid(ParkedSelection selection) {
         requireAtMost("selection.streams", selection.getStreamsCount(), STREAMS_MAX);
         if (selection.getAll() == (selection.getStreamsCount() > 0)) {
             throw RefusedException.invalid("selection", "needs either streams or all");

@@ -35,7 +35,7 @@ final class LeaderTerm implements GroupLeader.Host {
     private final GroupStatuses statuses;
     private final GroupAwaits awaits = new GroupAwaits();
     private final GroupLeader leader;
-private final ParkedErrors errors;
+    private final ParkedErrors errors;
     private final List<Unanswered> unanswered = new ArrayList<>();
 
     /// With whether a search might get further than the last one.
@@ -56,7 +56,7 @@ private final ParkedErrors errors;
         context = node.context();
         this.stream = stream;
         this.directives = directives;
-errors = new ParkedErrors(context);
+        errors = new ParkedErrors(context);
         lags =
                 new LagMonitor(
                         node,
@@ -105,7 +105,7 @@ errors = new ParkedErrors(context);
     ///
     /// @throws RefusedException if the term must end
     void endTurn() {
-errors.awaitStored();
+        errors.awaitStored();
         for (GroupLeader.Write write; (write = leader.nextWrite(System.nanoTime())) != null; ) {
             boolean hadAppended = mayHaveAppended;
             mayHaveAppended |= write.event() != null;

@@ -2,94 +2,160 @@ package io.ridgeline.runtime.group.leader;
 
 import io.ridgeline.engine.group.ParkedStream;
 import io.ridgeline.engine.group.Report;
-import io.ridgeline.spi.event.Events;
+import io.ridgeline.engine.group.leader.GroupLeader;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.runtime.access.InternalStreams;
+import io.ridgeline.runtime.append.InternalAppend;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.read.position.KeyPartitions;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.NewEvent;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.StorageException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 
-/// The errors with which streams were parked. An error may quote its event, so it is not part of the
-/// state of its group, but an event of its own, which an erasure in its stream erases, too. Its data
-/// is the error, and its metadata names the parked stream.
+/// The errors with which streams were parked. An error may quote its event, so it is not part of
+/// the state of its group, but an event of its own, which an erasure in its stream erases, too. Its
+/// data is the error, and its metadata names the parked stream.
 public final class ParkedErrors {
-private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
-private static final int REMEMBERED_MAX = 2 * GroupLeader.PARKED_MAX;
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
+    private static final int REMEMBERED_MAX = 2 * GroupLeader.PARKED_MAX;
 
-/// The stream of these events.
-public static final StreamKey STREAM = new StreamKey(InternalStreams.GROUPS, InternalStreams.PARKED_ERRORS);
+    /// The stream of these events.
+    public static final StreamKey STREAM =
+            new StreamKey(InternalStreams.GROUPS, InternalStreams.PARKED_ERRORS);
 
-private final NodeContext context;
+    private final NodeContext context;
 
-/// Reports repeat their errors.
-private final Set<UUID> submitted = new HashSet<>();
+    /// Reports repeat their errors.
+    private final Set<UUID> submitted = new HashSet<>();
 
-private final List<CompletableFuture<AppendResult>> writes = new ArrayList<>();
+    private final List<CompletableFuture<AppendResult>> writes = new ArrayList<>();
 
-/// An instance is for one thread.
-ParkedErrors(NodeContext context) {
-this.context = context;
-}
+    /// An instance is for one thread.
+    ParkedErrors(NodeContext context) {
+        this.context = context;
+    }
 
-/// Begins to store the new errors in a report.
-///
-/// @return the report without errors
-Report extract(Report report) {
-List<ParkedStream> parked = report.parked();
-if (parked == null) {
-return report;
-}
-parked.stream().filter(each -> !each.error().isEmpty()).forEach(this::store);
-return report.withParked(parked.stream().map(ParkedStream::withoutError).toList());
-}
+    /// Begins to store the new errors in a report.
+    ///
+    /// @return the report without errors
+    Report extract(Report report) {
+        List<ParkedStream> parked = report.parked();
+        if (parked == null) {
+            return report;
+        }
+        parked.stream().filter(each -> !each.error().isEmpty()).forEach(this::store);
+        return report.withParked(parked.stream().map(ParkedStream::withoutError).toList());
+    }
 
-private void store(ParkedStream parked) {
-if (submitted.size() >= REMEMBERED_MAX) {
-submitted.clear();
-}
-UUID id = idOf(parked.ordinal(), parked.parkedMicros());
-if (submitted.add(id)) {
-NewEvent event = new NewEvent(id, STREAM.stream(), GroupStream.TYPE, "text/plain", parked.parkedMicros(), 0, List.of(), nameOf(parked.stream()), StandardCharsets.UTF_8.encode(parked.error()));
-writes.add(InternalAppend.submit(context.partitions().ofKey(STREAM.partitionKey()), Transaction.of(STREAM.partitionKey(), List.of(event)), List.of()));
-}
-}
+    private void store(ParkedStream parked) {
+        if (submitted.size() >= REMEMBERED_MAX) {
+            submitted.clear();
+        }
+        UUID id = idOf(parked.ordinal(), parked.parkedMicros());
+        if (submitted.add(id)) {
+            NewEvent event =
+                    new NewEvent(
+                            id,
+                            STREAM.stream(),
+                            GroupStream.TYPE,
+                            "text/plain",
+                            parked.parkedMicros(),
+                            0,
+                            List.of(),
+                            nameOf(parked.stream()),
+                            StandardCharsets.UTF_8.encode(parked.error()));
+            writes.add(
+                    InternalAppend.submit(
+                            context.partitions().ofKey(STREAM.partitionKey()),
+                            Transaction.of(STREAM.partitionKey(), List.of(event)),
+                            List.of()));
+        }
+    }
 
-/// Waits for the writes, so that a stream is not listed before its error. After a failure, the next
-/// report may bring the error again.
-void awaitStored() {
-if (!writes.stream().allMatch(write -> write.join() instanceof AppendResult.Appended)) {
-submitted.clear();
-}
-writes.clear();
-}
+    /// Waits for the writes, so that a stream is not listed before its error. After a failure, the
+    /// next report may bring the error again.
+    void awaitStored() {
+        if (!writes.stream().allMatch(write -> write.join() instanceof AppendResult.Appended)) {
+            submitted.clear();
+        }
+        writes.clear();
+    }
 
-private static UUID idOf(long ordinal, long parkedMicros) {
-return new UUID(parkedMicros, ordinal);
-}
+    private static UUID idOf(long ordinal, long parkedMicros) {
+        return new UUID(parkedMicros, ordinal);
+    }
 
-/// {@return the metadata of the errors of a stream}
-public static ByteBuffer nameOf(StreamKey parked) {
-// Names have no control characters.
-return StandardCharsets.UTF_8.encode(parked.partitionKey() + "\n" + parked.stream());
-}
+    /// {@return the metadata of the errors of a stream}
+    public static ByteBuffer nameOf(StreamKey parked) {
+        // Names have no control characters.
+        return StandardCharsets.UTF_8.encode(parked.partitionKey() + "\n" + parked.stream());
+    }
 
-/// {@return parked streams with their errors, which are empty if they are erased} Blocks.
-///
-/// @throws RefusedException if the errors cannot be read
-public static List<io.ridgeline.api.v1.ParkedStream> fillIn(List<io.ridgeline.api.v1.ParkedStream> streams, ReadService reads) {
-if (streams.isEmpty()) {
-return streams;
-}
-KeyPartitions partitions = reads.scope().partitions().localPartitionsOfKey(STREAM.partitionKey());
-long lastIndex = reads.readIndexes().await(partitions.owner(), new ReadIndexRequest.Level.Linearizable(), READ_TIMEOUT).index();
-try {
-return streams.stream().map(each -> each.toBuilder().setError(find(idOf(each.getOrdinal(), each.getParkedMicros()), partitions, lastIndex).orElse(each.getError())).build()).toList();
-} catch (StorageException e) {
-throw new RefusedException(Refusal.storageFailed(e));
-}
-}
+    /// {@return parked streams with their errors, which are empty if they are erased} Blocks.
+    ///
+    /// @throws RefusedException if the errors cannot be read
+    public static List<io.ridgeline.api.v1.ParkedStream> fillIn(
+            List<io.ridgeline.api.v1.ParkedStream> streams, ReadService reads) {
+        if (streams.isEmpty()) {
+            return streams;
+        }
+        KeyPartitions partitions =
+                reads.scope().partitions().localPartitionsOfKey(STREAM.partitionKey());
+        long lastIndex =
+                reads.readIndexes()
+                        .await(
+                                partitions.owner(),
+                                new ReadIndexRequest.Level.Linearizable(),
+                                READ_TIMEOUT)
+                        .index();
+        try {
+            return streams.stream()
+                    .map(each ->
+                            each.toBuilder()
+                                    .setError(
+                                            find(
+                                                            idOf(
+                                                                    each.getOrdinal(),
+                                                                    each.getParkedMicros()),
+                                                            partitions,
+                                                            lastIndex)
+                                                    .orElse(each.getError()))
+                                    .build())
+                    .toList();
+        } catch (StorageException e) {
+            throw new RefusedException(Refusal.storageFailed(e));
+        }
+    }
 
-private static Optional<String> find(UUID id, KeyPartitions partitions, long ownerIndex) {
-return partitions.all().reversed().stream()
-.flatMap(partition -> partition.reader().event(STREAM.partitionKey(), id, partitions.lastIndex(partition, ownerIndex)).stream())
-.findFirst()
-.map(found -> StandardCharsets.UTF_8.decode(found.entry().transaction().firstEvent().data()).toString());
-}
+    private static Optional<String> find(UUID id, KeyPartitions partitions, long ownerIndex) {
+        return partitions.all().reversed().stream()
+                .flatMap(partition ->
+                        partition
+                                .reader()
+                                .event(
+                                        STREAM.partitionKey(),
+                                        id,
+                                        partitions.lastIndex(partition, ownerIndex))
+                                .stream())
+                .findFirst()
+                .map(found ->
+                        StandardCharsets.UTF_8
+                                .decode(found.entry().transaction().firstEvent().data())
+                                .toString());
+    }
 }
