@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -57,8 +56,7 @@ record LogViews(ReadService reads) {
     ///
     /// @throws RefusedException if a task does, or if the storage fails
     static <T, R> List<R> map(List<T> values, Function<T, R> task) {
-        try (ExecutorService pool =
-                Executors.newFixedThreadPool(THREADS, work -> Threads.unstarted("erasure", work))) {
+        try (ExecutorService pool = Threads.pool("erasure", THREADS)) {
             List<CompletableFuture<R>> results =
                     values.stream()
                             .map(value ->

@@ -1,6 +1,8 @@
 package io.ridgeline.runtime.thread;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +36,11 @@ public final class Threads {
                 TimeUnit.MINUTES,
                 new LinkedBlockingQueue<>(queuedMax),
                 named(name).daemon().factory());
+    }
+
+    /// {@return a pool for the tasks of one call, which closes it}
+    public static ExecutorService pool(String name, int threads) {
+        return Executors.newFixedThreadPool(threads, named(name).daemon().factory());
     }
 
     /// {@return a timer that never stops, and has a thread only while there is work}
