@@ -6,6 +6,7 @@ import io.ridgeline.spi.storage.EventStorageProvider;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.tck.DurableStorageContract;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.HexFormat;
@@ -56,6 +57,28 @@ class PostgresStorageContractTest extends DurableStorageContract {
                         "UPDATE entry SET encoded = set_byte(encoded, %d, %d) WHERE encoded = %s"
                                 .formatted(at, (bytes[at] & 0xFF) ^ 4, encoded));
         assertThat(changed).isEqualTo(1);
+    }
+
+    /// Searches the text of all rows of all tables, as a dump has it.
+    @Override
+    protected boolean isStored(Path dataFolder, byte[] bytes) throws SQLException {
+        String tables =
+                TestDatabase.query(
+                        settings,
+                        "SELECT string_agg(tablename, ',') FROM pg_tables WHERE schemaname = current_schema()");
+        for (String table : tables.split(",", -1)) {
+            String rows =
+                    TestDatabase.query(
+                            settings,
+                            "SELECT coalesce(string_agg(t::text, ''), '') FROM " + table + " t");
+            if (rows.contains(HexFormat.of().formatHex(bytes))
+                    || rows.contains(new String(bytes, StandardCharsets.ISO_8859_1))
+                    || (bytes.length == Integer.BYTES
+                            && rows.contains("," + ByteBuffer.wrap(bytes).getInt() + ","))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

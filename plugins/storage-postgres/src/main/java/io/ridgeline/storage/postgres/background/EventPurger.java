@@ -203,6 +203,9 @@ public final class EventPurger {
             throws SQLException {
         StreamKey stream = Trim.of(trim.transaction()).stream();
         long versionEnd = Trim.firstVersion(trim.transaction());
+        SqlBatch lock = new SqlBatch(connection);
+        LogTable.lockForReplacing(lock, trim.partition());
+        lock.execute();
         List<LogTable.StreamPlace> places =
                 LogTable.stream(
                         connection,

@@ -28,6 +28,10 @@ public final class SpaceReclaimer {
     private boolean isDue;
     private @Nullable Thread thread;
 
+    // The number of requests, and of those whose rows are deleted.
+    private long requested;
+    private volatile long completed;
+
     public SpaceReclaimer(Database database, int bucket) {
         this.database = database;
         this.bucket = bucket;
@@ -36,6 +40,15 @@ public final class SpaceReclaimer {
     /// Notes that the database has a removed log, or has deleted a formatted one.
     public void request() {
         isDue = true;
+        requested++;
+    }
+
+    /// {@return whether the rows of all requests are deleted} If an attempt has failed, [#start]
+    /// makes another one.
+    public boolean ensureDeleted() {
+        boolean isIdle = thread == null || !thread.isAlive();
+        isDue |= isIdle && completed < requested;
+        return completed == requested;
     }
 
     /// Starts the requested work, unless earlier work is still running.
@@ -44,16 +57,22 @@ public final class SpaceReclaimer {
     public boolean start() {
         if (isDue && (thread == null || !thread.isAlive())) {
             isDue = false;
-            thread = Thread.ofPlatform().daemon().name("ridgeline-reclaim").start(this::run);
+            long request = requested;
+            thread =
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("ridgeline-reclaim")
+                            .start(() -> run(request));
         }
         return isDue;
     }
 
-    private void run() {
+    private void run(long request) {
         try {
             while (database.untilDone(this::deleteRows)) {
                 // Short transactions do not hold up the writers.
             }
+            completed = request;
             database.query(Database.longRunning(SpaceReclaimer::vacuum));
         } catch (StorageException e) {
             if (!database.isClosed()) {

@@ -1,4 +1,5 @@
-/// The work outside of syncs: writing confirmed events, purging trimmed ones, and freeing space.
+/// The work outside of syncs: writing confirmed events, purging trimmed ones, destroying erased
+/// content, and freeing space.
 @NullMarked
 package io.ridgeline.storage.postgres.background;
 

@@ -145,6 +145,7 @@ public final class OwnerLock implements AutoCloseable {
         // For the triggers of the QuerySchema.
         execute(connection, "SET LOCAL ridgeline.reads_trims = 'on'");
         execute(connection, "SET LOCAL ridgeline.reads_commit_times = 'on'");
+        execute(connection, "SET LOCAL ridgeline.reads_erasures = 'on'");
         try (PreparedStatement statement =
                 connection.prepareStatement(
                         """

@@ -8,8 +8,10 @@ import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StorageException.Kind;
+import io.ridgeline.storage.postgres.background.EventEraser;
 import io.ridgeline.storage.postgres.background.EventPurger;
 import io.ridgeline.storage.postgres.background.EventWriter;
+import io.ridgeline.storage.postgres.background.LogErasure;
 import io.ridgeline.storage.postgres.background.SpaceReclaimer;
 import io.ridgeline.storage.postgres.connection.Database;
 import io.ridgeline.storage.postgres.connection.KnownCommits;
@@ -68,12 +70,16 @@ public final class PostgresBucket implements LogBucket {
     private final EventWriter eventWriter;
     private final SpaceReclaimer reclaimer;
     private final EventPurger purger;
+    private final EventEraser eraser;
     private final PrefetchedSearches searches = new PrefetchedSearches();
     private final Map<PartitionId, PostgresLog> logs = new ConcurrentSkipListMap<>();
     private final Set<PostgresLog> changedLogs = new LinkedHashSet<>();
 
     /// The logs with confirmed entries whose events are not in the table `event` yet.
     private final Set<PostgresLog> confirmedLogs = new LinkedHashSet<>();
+
+    /// The logs that may have erased content.
+    private final Set<PostgresLog> erasingLogs = new LinkedHashSet<>();
 
     /// The partitions without a log, of which the database may still have rows.
     private final Set<PartitionId> removed = new TreeSet<>();
@@ -100,6 +106,7 @@ public final class PostgresBucket implements LogBucket {
         eventWriter = new EventWriter(database, run);
         reclaimer = new SpaceReclaimer(database, number);
         purger = new EventPurger(database, number);
+        eraser = new EventEraser(database);
     }
 
     // Used by the logs.
@@ -145,6 +152,10 @@ public final class PostgresBucket implements LogBucket {
 
     void confirmed(PostgresLog log) {
         confirmedLogs.add(log);
+    }
+
+    void erasuresChanged(PostgresLog log) {
+        erasingLogs.add(log);
     }
 
     // Used when the bucket is opened.
@@ -213,10 +224,23 @@ public final class PostgresBucket implements LogBucket {
             database.commits().forgetIndexed(partition);
             searches.clear();
             changedLogs.remove(log);
+            erasingLogs.remove(log);
             confirmedLogs.remove(log);
             removed.add(partition);
             unsyncedRemovals.add(partition);
         }
+    }
+
+    @Override
+    public boolean canErase() {
+        return true;
+    }
+
+    @Override
+    public boolean eraseRemoved() {
+        return unsyncedRemovals.isEmpty()
+                && changedLogs.stream().noneMatch(PostgresLog::hasUnsyncedFormat)
+                && reclaimer.ensureDeleted();
     }
 
     @Override
@@ -255,7 +279,8 @@ public final class PostgresBucket implements LogBucket {
         prefetched.clear();
     }
 
-    /// Writes the events of confirmed entries, unless a sync has done so, and frees space.
+    /// Writes the events of confirmed entries, unless a sync has done so, destroys erased content,
+    /// and frees space.
     @Override
     public boolean maintain() {
         if (closed || failure != null) {
@@ -264,7 +289,19 @@ public final class PostgresBucket implements LogBucket {
         finishEvents(false);
         startEvents(0);
         purger.start();
-        return reclaimer.start() || eventWrite != null;
+        startErasures();
+        return reclaimer.start() || eventWrite != null || !erasingLogs.isEmpty();
+    }
+
+    private void startErasures() {
+        erasingLogs.removeIf(log -> !log.needsErasure());
+        if (!erasingLogs.isEmpty() && eraser.isReady()) {
+            List<LogErasure> erasures = new ArrayList<>();
+            erasingLogs.forEach(log -> log.beginErasure().ifPresent(erasures::add));
+            if (!erasures.isEmpty()) {
+                eraser.start(erasures);
+            }
+        }
     }
 
     /// Writes events of confirmed entries in the background, unless it is being done.

@@ -5,6 +5,7 @@ import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
+import io.ridgeline.spi.storage.ErasedEntries;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
@@ -17,6 +18,7 @@ import io.ridgeline.spi.storage.StorageException.Kind;
 import io.ridgeline.spi.storage.support.GuardedLogReader;
 import io.ridgeline.spi.storage.support.KnownDamage;
 import io.ridgeline.storage.postgres.background.EventPurger;
+import io.ridgeline.storage.postgres.background.LogErasure;
 import io.ridgeline.storage.postgres.connection.Database;
 import io.ridgeline.storage.postgres.search.SearchWindow;
 import io.ridgeline.storage.postgres.search.StoredSearch;
@@ -26,6 +28,7 @@ import io.ridgeline.storage.postgres.table.LogTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// The log of a partition. Changes stay in memory until the bucket writes them.
 final class PostgresLog implements PartitionLog {
@@ -49,6 +52,13 @@ final class PostgresLog implements PartitionLog {
     private LogPosition durable = LogPosition.NONE;
     private LogPosition watermark = LogPosition.NONE;
     private long nextSequence;
+
+    private ErasedEntries erased = ErasedEntries.NONE;
+
+    /// The latest attempt to destroy erased content, and the result of those before it.
+    private @Nullable LogErasure erasure;
+
+    private long erasedIndex;
 
     // What the database has to learn with the next sync.
 
@@ -237,6 +247,9 @@ final class PostgresLog implements PartitionLog {
         storageId = UUID.randomUUID();
         hardState = HardState.initial(bucket.self());
         reader.runExclusively(() -> load(LogPosition.NONE, 0, false));
+        erased = ErasedEntries.NONE;
+        erasure = null;
+        erasedIndex = 0;
         storedEpochs.clear();
         damage.clear();
         isReplicaChanged = true;
@@ -250,6 +263,7 @@ final class PostgresLog implements PartitionLog {
         if (entry.index() > last.index() || recent.position(entry.index()) != null) {
             return false;
         }
+        Entry stored = erased.replacement(entry).orElse(entry);
         boolean[] wasDamaged = new boolean[1];
         boolean isWhole =
                 bucket.database()
@@ -266,9 +280,11 @@ final class PostgresLog implements PartitionLog {
                             }
                             SqlBatch batch = new SqlBatch(connection);
                             EventPurger.repeat(batch, entry);
-                            LogTable.replace(batch, entry);
-                            // The copy may be purged differently.
-                            EventTable.replace(batch, List.of(entry));
+                            LogErasure.repeat(batch, partition, erased.lastIndex());
+                            LogTable.lockForReplacing(batch, partition);
+                            LogTable.replace(batch, stored);
+                            // The copy may be purged or erased differently.
+                            EventTable.replace(batch, List.of(stored));
                             batch.execute();
                             return true;
                         });
@@ -277,6 +293,17 @@ final class PostgresLog implements PartitionLog {
             bucket.requestPurge();
         }
         return isWhole && wasDamaged[0];
+    }
+
+    @Override
+    public void erase(ErasedEntries all) {
+        erased = all;
+        bucket.erasuresChanged(this);
+    }
+
+    @Override
+    public long erasedIndex() {
+        return erasure == null ? erasedIndex : Math.max(erasedIndex, erasure.erasedIndex());
     }
 
     @Override
@@ -419,6 +446,28 @@ final class PostgresLog implements PartitionLog {
     /// {@return whether the table `event` has the events of all confirmed entries}
     boolean isIndexed() {
         return indexedIndex >= watermark.index();
+    }
+
+    /// {@return whether erased content may be left}
+    boolean needsErasure() {
+        return erasedIndex() < erased.lastIndex();
+    }
+
+    /// {@return the next attempt to destroy erased content; empty while entries up to the last
+    /// erasure are still on their way to the table `event`}
+    Optional<LogErasure> beginErasure() {
+        if (indexedIndex < erased.lastIndex()) {
+            return Optional.empty();
+        }
+        window.evict(0);
+        erasedIndex = erasedIndex();
+        erasure = new LogErasure(partition, storageId, erased, damage);
+        return Optional.of(erasure);
+    }
+
+    /// {@return whether the database still has the rows from before a format}
+    boolean hasUnsyncedFormat() {
+        return isFormatted;
     }
 
     /// Ends all queries, since the log is removed.

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// events are not in the table `event` yet.
 ///
 /// The database answers queries about all entries before these. They are confirmed, so only a purge
-/// changes them. Thread-safe.
+/// or an erasure changes them. Thread-safe.
 final class RecentEntries {
     /// Consecutive entries.
     private final List<Entry> entries = new ArrayList<>();

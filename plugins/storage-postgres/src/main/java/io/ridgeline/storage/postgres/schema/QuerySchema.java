@@ -13,7 +13,8 @@ import org.flywaydb.core.api.callback.Callback;
 import org.flywaydb.core.api.callback.Context;
 import org.flywaydb.core.api.callback.Event;
 
-/// The indexes, tables, triggers and the view for searches and trims (decision 32).
+/// The indexes, tables, triggers and the view for searches, trims and erasures (decisions 32 and
+/// 55).
 ///
 /// They have a version of their own, in the table `query_version`, since the previous release would
 /// refuse a new version of the [Schema]. So each script must leave a database in which that release
@@ -28,7 +29,8 @@ public final class QuerySchema {
                     "db/ridgeline-query/V1__index_types_and_tags.sql",
                     "db/ridgeline-query/V2__read_all_json.sql",
                     "db/ridgeline-query/V3__index_filters_and_names.sql",
-                    "db/ridgeline-query/V4__show_commit_times.sql");
+                    "db/ridgeline-query/V4__show_commit_times.sql",
+                    "db/ridgeline-query/V5__erase_events.sql");
 
     private QuerySchema() {}
 

@@ -29,7 +29,7 @@ public final class LogTable {
 
     /// A stored entry.
     ///
-    /// @param checksum the checksum before any purge
+    /// @param checksum the checksum before any purge; 0 if the entry is erased
     /// @param encoded the entry as it was written, if it is not damaged
     /// @param nextSequence the sequence after its events
     public record Row(
@@ -39,7 +39,11 @@ public final class LogTable {
         public @Nullable Entry entry() {
             try {
                 Entry entry = Entry.decode(encoded.duplicate());
-                return matches(entry) && entry.lengthBytes() == encoded.remaining() ? entry : null;
+                return isAt(entry)
+                                && entry.originalChecksum() == checksum
+                                && entry.lengthBytes() == encoded.remaining()
+                        ? entry
+                        : null;
             } catch (MalformedDataException e) {
                 return null;
             }
@@ -47,10 +51,17 @@ public final class LogTable {
 
         /// {@return whether an entry can be the one that was written}
         public boolean matches(Entry entry) {
-            return entry.index() == index
-                    && entry.epoch() == epoch
-                    && entry.kind().code() == kind
-                    && entry.originalChecksum() == checksum;
+            if (!entry.isErased() && checksum != 0) {
+                return isAt(entry) && entry.originalChecksum() == checksum;
+            }
+            // One of the two is erased, and has no checksum to compare.
+            return isAt(entry)
+                    && (!entry.hasEvents()
+                            || entry.transaction().lastSequence() + 1 == nextSequence);
+        }
+
+        private boolean isAt(Entry entry) {
+            return entry.index() == index && entry.epoch() == epoch && entry.kind().code() == kind;
         }
     }
 
@@ -214,6 +225,37 @@ public final class LogTable {
         }
     }
 
+    /// {@return the first entries with locks in a range that are not erased, until they have a
+    /// size}
+    public static List<Row> unerasedLocks(
+            Connection connection,
+            PartitionId partition,
+            long firstIndex,
+            long lastIndex,
+            int rowsMax,
+            int bytesMax)
+            throws SQLException {
+        try (PreparedStatement statement =
+                connection.prepareStatement(
+                        """
+                        SELECT index, epoch, kind, checksum, encoded, next_sequence FROM (
+                          SELECT e.*, sum(length(encoded)) OVER (ORDER BY index) - length(encoded) AS before
+                          FROM (SELECT * FROM entry
+                                WHERE partition = ? AND kind = %d AND index BETWEEN ? AND ?
+                                  AND (checksum <> 0 OR length(encoded) > %d)
+                                ORDER BY index LIMIT ?) AS e
+                        ) AS sized WHERE before < ? ORDER BY index
+                        """
+                                .formatted(EntryKind.LOCKS.code(), Entry.HEADER_BYTES))) {
+            statement.setInt(1, partition.value());
+            statement.setLong(2, firstIndex);
+            statement.setLong(3, lastIndex);
+            statement.setInt(4, rowsMax);
+            statement.setInt(5, bytesMax);
+            return rows(statement);
+        }
+    }
+
     public static long epoch(Connection connection, PartitionId partition, long index)
             throws SQLException {
         return SqlQueries.number(
@@ -325,7 +367,17 @@ public final class LogTable {
                         stored.name(partitionKey));
     }
 
-    /// Replaces a damaged or purged entry.
+    /// Waits until no other transaction replaces entries of a log, and keeps them out until the
+    /// commit. Rows of `trimmed_stream` must be locked before this.
+    ///
+    /// Otherwise a purge could write back content that was erased after it had read it, and the
+    /// trigger of the table `event_term` could miss a row that another transaction has merged.
+    public static void lockForReplacing(SqlBatch batch, PartitionId partition) {
+        batch.add(
+                "SELECT pg_advisory_xact_lock('entry'::regclass::oid::int, ?)", partition.value());
+    }
+
+    /// Replaces a damaged, purged or erased entry.
     public static void replace(SqlBatch batch, Entry entry) {
         batch.add(
                 "UPDATE entry SET kind = ?, checksum = ?, encoded = ? WHERE partition = ? AND index = ?",

@@ -119,6 +119,9 @@ class QuerySchemaTest {
         TestDatabase.execute(
                 settings,
                 """
+                DROP FUNCTION refuse_unerasing_release, is_erased CASCADE;
+                DROP INDEX entry_erased;
+                ALTER TABLE trimmed_stream DROP COLUMN erased_index, DROP COLUMN erased_locks_index;
                 DROP FUNCTION refuse_untimed_release CASCADE;
                 ALTER TABLE event DROP COLUMN ordinal CASCADE;
                 DROP FUNCTION add_terms, delete_terms, filter_terms, is_substitute CASCADE;
@@ -141,6 +144,9 @@ class QuerySchemaTest {
         TestDatabase.execute(
                 settings,
                 """
+                DROP FUNCTION refuse_unerasing_release, is_erased CASCADE;
+                DROP INDEX entry_erased;
+                ALTER TABLE trimmed_stream DROP COLUMN erased_index, DROP COLUMN erased_locks_index;
                 DROP FUNCTION refuse_untimed_release CASCADE;
                 ALTER TABLE event DROP COLUMN ordinal CASCADE;
                 DROP FUNCTION add_terms, delete_terms, filter_terms, is_substitute CASCADE;
@@ -196,7 +202,9 @@ class QuerySchemaTest {
                                 "db/ridgeline-query/V3__index_filters_and_names.sql",
                                 "2cfeb1a3",
                                 "db/ridgeline-query/V4__show_commit_times.sql",
-                                "78a82c04"));
+                                "78a82c04",
+                                "db/ridgeline-query/V5__erase_events.sql",
+                                "8fa9319e"));
         assertThat(checksums.keySet())
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.concat(Schema.SCRIPTS.stream(), QuerySchema.SCRIPTS.stream())
