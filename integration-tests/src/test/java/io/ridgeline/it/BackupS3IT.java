@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ridgeline.cli.backup.store.S3Clients;
 import io.ridgeline.cli.backup.store.S3Store;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.chaos.FlakyHttpProxy;
 import io.ridgeline.it.chaos.FlakyHttpProxy.Fault;
@@ -205,11 +206,31 @@ class BackupS3IT {
                                     .at("/restore/done")
                                     .asInt())
                     .isEqualTo(20);
+
+            client.erasures().erase(Erase.stream("orders-1"));
+            JsonNode scrub =
+                    good(
+                            command(
+                                    proxy.port(),
+                                    "backup",
+                                    "scrub",
+                                    url,
+                                    "--json",
+                                    "--server",
+                                    "127.0.0.1:" + node.port(),
+                                    "--timeout",
+                                    "60s"));
+            assertThat(scrub.get("scrubbedEvents").asInt()).isEqualTo(2);
+            good(command(proxy.port(), "backup", "verify", url, "--json"));
         }
         try (S3Store store = store(port, "für später/a+b", PATIENCE)) {
             assertThat(store.list(""))
                     .containsExactlyInAnyOrder(
-                            "backup-000002", "backup-000002.complete", "backup-000002.first");
+                            "backup-000002",
+                            "backup-000002.complete",
+                            "backup-000002.first",
+                            "backup-000003",
+                            "backup-000003.complete");
             store.delete("backup-000002/p0-h0-0.events");
         }
         assertFails(
