@@ -113,6 +113,21 @@ class ErasureIT {
         return read(Source.stream(stream)).stream().map(RecordedEvent::isErased).toList();
     }
 
+    private List<String> publicEvents() {
+        return read(Source.all()).stream()
+                .filter(event -> event.dataText().contains("PUBLIC"))
+                .map(event ->
+                        List.of(
+                                        event,
+                                        event.id(),
+                                        event.ordinal(),
+                                        event.tags(),
+                                        event.metadataText(),
+                                        event.dataText())
+                                .toString())
+                .toList();
+    }
+
     /// {@return the nodes and tables that have a text}
     private List<String> placesWith(String text) {
         List<String> places = new ArrayList<>(ByteSearch.inTables(databaseSettings, text));
@@ -151,10 +166,7 @@ class ErasureIT {
             assertThatThrownBy(() -> client.appendAcross(person, conflicting).send())
                     .isInstanceOf(VersionConflictException.class);
         }
-        List<RecordedEvent> others =
-                read(Source.all()).stream()
-                        .filter(event -> event.dataText().contains("PUBLIC"))
-                        .toList();
+        List<String> others = publicEvents();
         cli().json("backup", "create", "backups", "--timeout", "60s");
         until(() ->
                 assertThat(placesWith("SECRET"))
@@ -201,10 +213,9 @@ class ErasureIT {
         assertThat(ByteSearch.inBackups(folder.resolve("backups"), "SECRET")).isEmpty();
         assertThat(cluster.logs()).doesNotContain("SECRET");
         assertThat(cli().run("audit").out()).contains("Erase", "person-1").doesNotContain("SECRET");
-        assertThat(read(Source.all()).stream().filter(event -> event.dataText().contains("PUBLIC")))
-                .containsExactlyInAnyOrderElementsOf(others);
+        assertThat(publicEvents()).hasSize(6).containsExactlyInAnyOrderElementsOf(others);
         assertThat(erased("orders")).containsExactly(false, true, false);
-        assertThat(cli().run("verify", "--timeout", "60s").exit()).isZero();
+        assertThat(cli().run("partition", "verify", "--all", "--timeout", "60s").exit()).isZero();
 
         try (LocalCluster restored = cluster("restored", 1).start();
                 RidgelineClient copy = connect(restored)) {
@@ -266,7 +277,7 @@ class ErasureIT {
         for (String stream : List.of("patient-\"1", "patient-\"1", "visitor-1", "patient-\"1")) {
             client.append(stream).event(marked("x").withTag("ward", "7")).send();
         }
-        client.trim("patient-\"1").tombstone().send();
+
         try (Subscription _ =
                         client.subscribe(Source.all())
                                 .streamPrefix("patient-")
@@ -304,6 +315,12 @@ class ErasureIT {
                                 .linearizable()
                                 .stream())
                 .hasSize(1);
+        client.append("visitor-2").event(marked("x")).send();
+        client.trim("visitor-2").tombstone().send();
+        assertThat(client.erasures().erase(Erase.stream("visitor-2")).events()).isOne();
+        assertThat(client.read(Source.key("visitor-2")).erasureNotices().linearizable().stream())
+                .singleElement()
+                .matches(RecordedEvent::isErasureNotice);
         assertThat(cli().run("streams").out()).contains("visitor-1").doesNotContain("$eras");
     }
 
@@ -436,7 +453,7 @@ class ErasureIT {
         cli().json("backup", "create", "later", "--timeout", "60s");
         assertThat(ByteSearch.inBackups(folder.resolve("later"), "SPLIT")).isEmpty();
         cli().json("backup", "verify", "later", "--restore");
-        assertThat(cli().run("verify", "--timeout", "60s").exit()).isZero();
+        assertThat(cli().run("partition", "verify", "--all", "--timeout", "60s").exit()).isZero();
     }
 
     @Test

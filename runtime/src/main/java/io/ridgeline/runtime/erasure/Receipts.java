@@ -42,7 +42,8 @@ final class Receipts {
 
     private static final List<String> OUT_OF_REACH =
             List.of(
-                    "the names of streams, partition keys and types, and the ids and times of events",
+                    "the names of streams, partition keys and types, and the ids, times and lengths of events",
+                    "for an erasure by tag, events that were trimmed before: erase those by stream or key",
                     "free blocks of file systems and disks, snapshots of them, and swap space",
                     "PostgreSQL's WAL, its free space, and its own backups and standbys",
                     "the data folders of nodes that were removed while they were down",
