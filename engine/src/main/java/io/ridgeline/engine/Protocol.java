@@ -38,9 +38,13 @@ public final class Protocol {
     /// The first log version that can contain erasures and erased entries.
     public static final int ERASURES = 6;
 
+    /// The first version in which the metadata of streams limits their events, and in which the
+    /// cluster's own records can be checked for losses.
+    public static final int SAFE_DELETION = 7;
+
     /// The supported versions. A release that raises the highest one keeps the one before, so that
     /// nodes can be upgraded one after the other.
-    public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 6);
+    public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 7);
 
     private Protocol() {}
 }
