@@ -82,6 +82,41 @@ class ClusterTest {
                 .isInstanceOf(Appended.class);
     }
 
+    /// Copies of entries that were merely slow once filled the lane, until appends timed out.
+    @Test
+    void largeAppendsCrossASlowLinkOnceAndInTime() {
+        TestCluster cluster = started(2, 1);
+        cluster.laneBytesPerSecond = 2_000_000;
+        String data = "x".repeat(900_000);
+        int appends = 12;
+
+        for (int i = 0; i < appends; i++) {
+            assertThat(cluster.append(cluster.node("b"), event(i + 1, "s", data)))
+                    .as("append %d", i)
+                    .isInstanceOf(Appended.class);
+        }
+
+        assertThat(cluster.messageBytes / data.length())
+                .as("each is forwarded once, and replicated once")
+                .isEqualTo(2L * appends);
+    }
+
+    @Test
+    void aLargeEntryThatIsLostIsConfirmedInTime() {
+        TestCluster cluster = started(2, 1);
+        cluster.cut.add("a>b");
+        List<AppendResult> answers =
+                cluster.append(
+                        cluster.node("a"),
+                        cluster.partitions.getFirst(),
+                        Transaction.of("key", List.of(event(1, "s", "x".repeat(900_000)))));
+        cluster.heal();
+
+        cluster.run(2 * Timings.DEFAULT.resendNanos());
+
+        assertThat(answers).singleElement().isInstanceOf(Appended.class);
+    }
+
     @Test
     void anyReplicaServesLinearizableReadsOnceItHasCaughtUp() {
         TestCluster cluster = started(3);

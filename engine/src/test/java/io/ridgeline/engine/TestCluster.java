@@ -31,8 +31,10 @@ import io.ridgeline.spi.transport.Lane;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Random;
@@ -62,6 +64,12 @@ final class TestCluster {
     double loss;
     long delayMax = MILLI;
     long now = SECOND;
+
+    /// The speed of each lane between two nodes, which then keeps its messages in order; 0 for no
+    /// limit.
+    long laneBytesPerSecond;
+
+    private final Map<String, Long> laneFreeAt = new HashMap<>();
 
     /// Counts only messages to running nodes.
     long messages;
@@ -181,6 +189,13 @@ final class TestCluster {
             }
             if (!cut.contains(id + ">" + to) && random.nextDouble() >= loss) {
                 long at = now + 1 + random.nextLong(delayMax);
+                if (laneBytesPerSecond > 0) {
+                    String name = id + ">" + to + " " + lane;
+                    at =
+                            Math.max(at, laneFreeAt.getOrDefault(name, at))
+                                    + message.remaining() * SECOND / laneBytesPerSecond;
+                    laneFreeAt.put(name, at);
+                }
                 network.add(new Delivery(at, order++, id, to, message.duplicate()));
             }
             return true;

@@ -135,6 +135,11 @@ public final class Progress {
         return Math.max(acked, base);
     }
 
+    /// {@return whether a large transaction is among the entries in flight}
+    boolean hasLargeInFlight() {
+        return settled() < largeIndex && largeIndex < next;
+    }
+
     /// {@return whether an answer is awaited}
     boolean isOutstanding() {
         return probe || acked < next - 1;

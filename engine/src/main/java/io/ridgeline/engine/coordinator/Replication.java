@@ -516,11 +516,27 @@ public final class Replication {
             }
             progress.resendNanos = Math.min(2 * progress.resendNanos, timings.resendMaxNanos());
             progress.stalled |= progress.resendNanos == timings.resendMaxNanos();
+            if (progress.hasLargeInFlight() && !progress.stalled) {
+                probeBehindEntries(progress);
+                continue;
+            }
             context.record(
                     new EngineEvent.Resent(context.partition(), progress.node, progress.acked + 1));
             progress.goTo(progress.acked + 1);
             progress.probing = true;
             sendEntries(progress);
         }
+    }
+
+    /// A large entry may just be slow, and copies would queue up behind it and delay later writes
+    /// (H7). An empty write on the same lane shows whether it was lost: the replica then finds a
+    /// gap, and asks for a page.
+    private void probeBehindEntries(Progress progress) {
+        LogPosition lastSent = log.positionAt(progress.next - 1);
+        context.send(
+                progress.node,
+                Lane.BULK,
+                new ReplicateWrite(promises.header(), lastSent, log.watermark(), List.of()));
+        armResend(progress);
     }
 }

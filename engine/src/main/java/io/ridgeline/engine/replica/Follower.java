@@ -296,7 +296,8 @@ public final class Follower extends RoleState {
             startEpoch(entry.epoch());
         }
         log.takeWatermark(entry.watermark());
-        if (entry.last().index() > log.lastIndex()) {
+        // Unconfirmed entries may still be on their way, and the coordinator repeats lost ones.
+        if (entry.watermark().index() > log.lastIndex()) {
             catchUp.begin(sender.node());
         }
         checkVote();
