@@ -1,16 +1,15 @@
 package io.ridgeline.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.MemberStatus;
 import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.api.v1.UserInfo;
-import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Subscription;
 import io.ridgeline.client.Users;
@@ -34,6 +33,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -52,9 +52,6 @@ class UpgradeIT {
 
     /// This node keeps its events in memory, so it is rebuilt after each restart.
     private static final int PLUGIN_NODE = 3;
-
-    /// The first version of the logs with the cluster order.
-    private static final int COMMIT_TIMES = 6;
 
     /// The number of appends that must succeed between two restarts.
     private static final int WRITES = 1_000;
@@ -95,10 +92,12 @@ class UpgradeIT {
                         client.subscribe(Source.all()).start(event -> delivered.add(event.id()))) {
             cluster.logOnFailure(() -> {
                 int before = newestVersion(cluster, 1);
+                addSettings(client, 1);
                 load.awaitMore(WRITES);
 
                 cluster.numbers().forEach(number -> replace(cluster, number, null, load));
                 int after = newestVersion(cluster, 1);
+                addSettings(client, 2);
                 assertThat(logVersions(cluster)).containsOnly(before);
 
                 for (int number : cluster.numbers()) {
@@ -115,23 +114,16 @@ class UpgradeIT {
                     assertThat(logVersions(cluster)).containsOnly(before);
                 }
                 assertThat(newestVersion(cluster, 1)).isEqualTo(before);
+                addSettings(client, 3);
 
                 cluster.numbers().forEach(number -> replace(cluster, number, null, load));
                 assertThat(logVersions(cluster)).containsOnly(before);
 
-                if (before < COMMIT_TIMES) {
-                    assertThatThrownBy(() -> inOrder(client))
-                            .isInstanceOfSatisfying(
-                                    RidgelineException.class,
-                                    e -> assertThat(e.code()).isEqualTo(ErrorCode.UPGRADE_REQUIRED))
-                            .hasMessageContaining("upgrade finish");
-                    assertThatThrownBy(client.group("early")::create)
-                            .hasMessageContaining("upgrade finish");
-                }
                 assertThat(client.operations().finishUpgrade()).isEmpty();
                 Awaitility.await("the newest log version on all nodes")
                         .atMost(PATIENCE)
                         .until(() -> logVersions(cluster).equals(Set.of(after)));
+                addSettings(client, 4);
                 load.awaitMore(WRITES);
                 load.finish();
                 assertThat(load.failures()).isEmpty();
@@ -152,7 +144,7 @@ class UpgradeIT {
 
     @Test
     @Tag("long")
-    void usersChangeOnlyOnceNoNodeWouldMissItAndTheWayBackStaysOpen() {
+    void usersChangeInAMixedClusterAndTheWayBackStaysOpen() {
         Path previous = TestEnvironment.previousReleaseOrSkip();
         Path folder = TestEnvironment.folder(UpgradeIT.class, "users");
         Path users = folder.resolve("users.properties");
@@ -174,8 +166,13 @@ class UpgradeIT {
                             .timeout(PATIENCE)
                             .build()) {
                 cluster.logOnFailure(() -> {
-                    assertThatThrownBy(() -> client.users().add(shop, Users.newToken()))
-                            .hasMessageContaining("node n2 runs a release that would not learn");
+                    assertThat(
+                                    client.users()
+                                            .add(
+                                                    UserInfo.newBuilder().setName("mixed").build(),
+                                                    Users.newToken())
+                                            .getNodesList())
+                            .containsExactly("n1", "n2");
                     assertThat(cluster.node(2).log()).doesNotContain("malformed");
 
                     cluster.terminate(2);
@@ -192,6 +189,17 @@ class UpgradeIT {
                 });
             }
         }
+    }
+
+    /// Adds a rule and a group, and requires those that the other release has stored.
+    private static void addSettings(RidgelineClient client, int stage) {
+        List<String> names =
+                IntStream.rangeClosed(1, stage).mapToObj(each -> "stage-" + each).toList();
+        String name = names.getLast();
+        client.retention().set(RetentionRule.ofPrefix(name).withMaxCount(1));
+        client.group(name).streamPrefix(name).create();
+        assertThat(client.retention().list()).map(RetentionRule::prefix).isEqualTo(names);
+        assertThat(client.groups().list()).map(GroupStatus::name).isEqualTo(names);
     }
 
     private static LocalCluster withAllStorages(Path folder, Path release, TestDatabase database)

@@ -2,6 +2,8 @@ package io.ridgeline.it.compatibility.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.LocalCluster;
@@ -18,8 +20,11 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The nodes of this build, on the data in an archive of `compatibility/data/record`.
@@ -39,6 +44,17 @@ final class StoredCluster implements AutoCloseable {
 
     static Path archives() {
         return TestEnvironment.root().resolve("compatibility/data");
+    }
+
+    /// {@return some archives of all releases, relative to `compatibility/data`}
+    static List<Path> archives(Predicate<Path> isWanted) throws IOException {
+        try (Stream<Path> files = Files.walk(archives())) {
+            return files.map(archives()::relativize)
+                    .filter(file -> file.toString().endsWith(".tar.gz"))
+                    .filter(isWanted)
+                    .sorted()
+                    .toList();
+        }
     }
 
     Path folder() {
@@ -93,6 +109,7 @@ final class StoredCluster implements AutoCloseable {
 
     static Node.Launcher withRecordedSettings(Node.Launcher launcher) {
         return launcher.with("ridgeline.partitions", "4")
+                .with("ridgeline.retention.interval", "1s")
                 .with("ridgeline.storage.file.segment-size", "64K")
                 .with("ridgeline.storage.file.index-events", "200");
     }
@@ -139,6 +156,26 @@ final class StoredCluster implements AutoCloseable {
                         .run();
         assertThat(outcome.exit()).as("%s: %s", List.of(arguments), outcome).isZero();
         return outcome;
+    }
+
+    /// Requires that a command prints the same records as in the release. They may have more
+    /// fields.
+    void checkOutput(String file, String... command) {
+        String[] line =
+                Stream.concat(Stream.of(command), Stream.of("--json")).toArray(String[]::new);
+        List<JsonNode> found = run(nodes().getFirst(), line).lines();
+        List<JsonNode> recorded = lines(file).stream().map(Outcome::parse).toList();
+        assertThat(found).as(file).hasSameSizeAs(recorded);
+        for (int i = 0; i < recorded.size(); i++) {
+            List<String> fields = new ArrayList<>();
+            recorded.get(i).fieldNames().forEachRemaining(fields::add);
+            JsonNode known = ((ObjectNode) found.get(i)).retain(fields);
+            assertThat(known.toString()).as(file).isEqualTo(recorded.get(i).toString());
+        }
+    }
+
+    Node emptyNode(String name) {
+        return withRecordedSettings(Node.on(folder.resolve(name))).start();
     }
 
     @Override

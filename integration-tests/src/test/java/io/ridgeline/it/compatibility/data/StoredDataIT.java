@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
@@ -21,7 +20,6 @@ import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamPage;
 import io.ridgeline.client.Tag;
 import io.ridgeline.it.process.Node;
-import io.ridgeline.it.process.Outcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -47,15 +45,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class StoredDataIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    /// The adapters test their own archives.
+    /// The adapters and [StoredDeletionsIT] test their own archives.
     static List<Path> archives() throws IOException {
-        try (Stream<Path> files = Files.walk(StoredCluster.archives())) {
-            return files.map(StoredCluster.archives()::relativize)
-                    .filter(file -> file.toString().endsWith(".tar.gz"))
-                    .filter(file -> !file.endsWith("adapters.tar.gz"))
-                    .sorted()
-                    .toList();
-        }
+        return StoredCluster.archives(file ->
+                !file.endsWith("adapters.tar.gz") && !file.endsWith(StoredDeletionsIT.ARCHIVE));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -78,9 +71,9 @@ class StoredDataIT {
                             .containsExactly(client.retention().list().toString());
                 }
                 if (stored.has("schemas.jsonl")) {
-                    checkOutput(stored, "schemas.jsonl", "schema", "list");
-                    checkOutput(stored, "compatibility.jsonl", "schema", "compatibility");
-                    checkOutput(stored, "audit.jsonl", "audit");
+                    stored.checkOutput("schemas.jsonl", "schema", "list");
+                    stored.checkOutput("compatibility.jsonl", "schema", "compatibility");
+                    stored.checkOutput("audit.jsonl", "audit");
                 }
                 if (stored.has("users.properties")) {
                     checkUsers(stored);
@@ -215,22 +208,6 @@ class StoredDataIT {
         }
     }
 
-    /// Requires that a command prints the same records as in the release. They may have more
-    /// fields.
-    private static void checkOutput(StoredCluster stored, String file, String... command) {
-        String[] line =
-                Stream.concat(Stream.of(command), Stream.of("--json")).toArray(String[]::new);
-        List<JsonNode> found = stored.run(stored.nodes().getFirst(), line).lines();
-        List<JsonNode> recorded = stored.lines(file).stream().map(Outcome::parse).toList();
-        assertThat(found).as(file).hasSameSizeAs(recorded);
-        for (int i = 0; i < recorded.size(); i++) {
-            List<String> fields = new ArrayList<>();
-            recorded.get(i).fieldNames().forEachRemaining(fields::add);
-            JsonNode known = ((ObjectNode) found.get(i)).retain(fields);
-            assertThat(known.toString()).as(file).isEqualTo(recorded.get(i).toString());
-        }
-    }
-
     private static void checkUsers(StoredCluster stored) {
         try (RidgelineClient limited = stored.connect("limited.token");
                 RidgelineClient anonymous = stored.connect("no.token")) {
@@ -246,7 +223,7 @@ class StoredDataIT {
     /// the node's folder know.
     private static void checkBackups(StoredCluster stored) {
         stored.run(stored.nodes().getFirst(), "backup", "create", "backups");
-        try (Node target = emptyNode(stored, "restored");
+        try (Node target = stored.emptyNode("restored");
                 RidgelineClient client = RidgelineClient.connect("127.0.0.1:" + target.port())) {
             stored.run(
                     target, "restore", "backups", "--to-time", stored.lines("time.txt").getFirst());
@@ -264,7 +241,7 @@ class StoredDataIT {
                 .as("events without an id get the same ids as in the release")
                 .isEqualTo(stored.lines("input.jsonl").size());
 
-        try (Node target = emptyNode(stored, "imported");
+        try (Node target = stored.emptyNode("imported");
                 RidgelineClient client = RidgelineClient.connect("127.0.0.1:" + target.port())) {
             if (isFirstRelease) {
                 stored.run(target, "import", "--from", "export-96c591a", "export.jsonl");
@@ -325,10 +302,6 @@ class StoredDataIT {
             assertThat(client.get(id, event.partitionKey()).map(RecordedEvent::version))
                     .contains(event.version() + 1);
         });
-    }
-
-    private static Node emptyNode(StoredCluster stored, String name) {
-        return StoredCluster.withRecordedSettings(Node.on(stored.folder().resolve(name))).start();
     }
 
     private static List<RecordedEvent> read(RidgelineClient client, Source source) {
