@@ -64,6 +64,9 @@ public interface ReplicaContext {
     /// {@return the number of bytes of client writes for which the disk has space}
     long clientBytesFree();
 
+    /// {@return the part of [#clientBytesFree] that new events may take}
+    long appendBytesFree();
+
     /// Takes disk space out of [#clientBytesFree] for all partitions of the shard. A negative
     /// number returns it.
     void reserveDisk(long bytes);

@@ -9,6 +9,7 @@ import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -196,13 +197,21 @@ public final class Sequencer {
             return true;
         } else if (queue.size() >= limits.pendingEntriesMax()) {
             request.refuseOverloaded("unconfirmed appends", context.timings());
-        } else if (context.clientBytesFree()
+        } else if (bytesFree(transaction)
                 < transaction.lengthBytes() + Entry.HEADER_BYTES + Transaction.COMMIT_TIME_BYTES) {
             request.answer(new AppendResult.StorageFull(context.partition()));
         } else {
             return false;
         }
         return true;
+    }
+
+    /// Deleting needs trims, notices and the cluster's own records, so these may use the space that
+    /// events must leave free (K7).
+    private long bytesFree(Transaction transaction) {
+        return MetadataStreams.subjectOf(transaction.streams().getFirst().stream()).startsWith("$")
+                ? context.clientBytesFree()
+                : context.appendBytesFree();
     }
 
     /// Assigns sequence, versions, commit time and index at once (R-WP-1), and appends.

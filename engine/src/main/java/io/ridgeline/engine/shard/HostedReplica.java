@@ -282,6 +282,11 @@ final class HostedReplica implements ReplicaHost {
     }
 
     @Override
+    public long appendBytesFree() {
+        return lifecycle.appendBytesFree();
+    }
+
+    @Override
     public void reserveDisk(long bytes) {
         lifecycle.reserveDisk(bytes);
     }

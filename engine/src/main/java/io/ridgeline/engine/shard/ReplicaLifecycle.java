@@ -145,6 +145,10 @@ final class ReplicaLifecycle {
         return bucket.clientBytesFree() - reservedDiskBytes;
     }
 
+    long appendBytesFree() {
+        return bucket.appendBytesFree() - reservedDiskBytes;
+    }
+
     void reserveDisk(long bytes) {
         reservedDiskBytes += bytes;
     }

@@ -199,6 +199,11 @@ class ReplicaLogTest {
         }
 
         @Override
+        public long appendBytesFree() {
+            return clientBytesFree();
+        }
+
+        @Override
         public long clientBytesFree() {
             return Long.MAX_VALUE;
         }

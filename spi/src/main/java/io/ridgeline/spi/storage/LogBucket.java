@@ -78,6 +78,14 @@ public interface LogBucket extends AutoCloseable {
     /// the disk has more space.
     long clientBytesFree();
 
+    /// {@return the part of [#clientBytesFree] that new events may take}
+    ///
+    /// The rest is for trims, erasures and the cluster's own records, and for the work that frees
+    /// space after them.
+    default long appendBytesFree() {
+        return clientBytesFree();
+    }
+
     /// Saves everything that is saved lazily, and closes the files. Unsynced changes may be lost.
     /// Further calls have no effect.
     @Override

@@ -58,6 +58,7 @@ final class Bucket implements LogBucket {
     private final BucketEraser eraser;
     private final Maintenance maintenance;
     private final Watermarks watermarks;
+    private final DeletionCopies deletions;
     private final NavigableMap<PartitionId, Log> logs = new TreeMap<>();
 
     /// The logs with records in the current batch. A log may be there more than once.
@@ -85,7 +86,9 @@ final class Bucket implements LogBucket {
             NodeId self,
             Supplier<UUID> storageIds,
             SpareTables spareTables,
-            long watermarkChange) {
+            long watermarkChange,
+            DeletionCopies deletions) {
+        this.deletions = deletions;
         this.folder = folder;
         this.options = options;
         this.self = self;
@@ -123,7 +126,7 @@ final class Bucket implements LogBucket {
         this.trimmedSpace = new TrimmedSpace(folder);
         this.segmentCompactor =
                 new SegmentCompactor(
-                        folder, segments, trimmedSpace, () -> Location.segment(syncedEnd));
+                        folder, segments, trimmedSpace, reserve, () -> Location.segment(syncedEnd));
         // Fair, so that the owner waits for one step at most.
         Lock indexLock = new ReentrantLock(true);
         this.erasureProgress = new ErasureProgress(folder);
@@ -137,6 +140,7 @@ final class Bucket implements LogBucket {
                                 compactor,
                                 indexLock,
                                 erasureProgress,
+                                reserve,
                                 () -> syncedEnd,
                                 segmentCompactor::sizeChanged),
                         this::indexIsDamaged);
@@ -209,7 +213,9 @@ final class Bucket implements LogBucket {
             }
             formatVersion = needed;
         }
-        return put(log, entry.encoded(), false, true);
+        long location = put(log, entry.encoded(), false, true);
+        deletions.add(log, entry);
+        return location;
     }
 
     private static int formatVersionOf(Entry entry) {
@@ -395,6 +401,7 @@ final class Bucket implements LogBucket {
         }
         unsyncedLogs.forEach(Log::synced);
         unsyncedLogs.clear();
+        deletions.synced();
         // Before the index learns that truncations are durable: a flush relies on both.
         syncedEnd = writer.writtenEnd();
         index.synced();
@@ -437,6 +444,7 @@ final class Bucket implements LogBucket {
             eraser.submit(logs.values(), unusedLogIds(), Location.segment(syncedEnd));
         } else if (eraser.takeRoll(Location.segment(syncedEnd))) {
             try {
+
                 roll();
                 sync();
             } catch (Disk.FullException e) {
@@ -483,6 +491,11 @@ final class Bucket implements LogBucket {
     }
 
     @Override
+    public long appendBytesFree() {
+        return reserve.appendBytesFree(writer);
+    }
+
+    @Override
     public void close() {
         if (closed) {
             return;
@@ -503,6 +516,10 @@ final class Bucket implements LogBucket {
     }
 
     // Recovery.
+
+    DeletionCopies deletions() {
+        return deletions;
+    }
 
     Collection<Log> logs() {
         return logs.values();

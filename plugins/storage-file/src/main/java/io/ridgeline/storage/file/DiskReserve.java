@@ -21,6 +21,15 @@ final class DiskReserve {
 
     private static final long CHECK_INTERVAL_NANOS = 1_000_000_000;
 
+    /// Appends stop while the next segment can still be preallocated. So there is room for trims
+    /// and for the copy of a segment even if another program takes the free space.
+    private static final int HEADROOM_SEGMENTS = 3;
+
+    private static final long HEADROOM_BYTES_MIN = 4 << 20;
+
+    /// The headroom takes at most one of this many bytes of a small disk.
+    private static final int HEADROOM_SHARE = 8;
+
     private final Disk disk;
     private final SegmentPreallocator preallocator;
     private final int segmentBytes;
@@ -28,6 +37,7 @@ final class DiskReserve {
     private boolean isFull;
     private long usableBytes;
     private long checkedAt;
+    private long headroomBytes;
 
     /// @param partitions the number of partitions in the bucket
     DiskReserve(
@@ -81,7 +91,7 @@ final class DiskReserve {
     long clientBytesFree(LogWriter writer) {
         long now = disk.nanoTime();
         boolean isDue = checkedAt == 0 || now - checkedAt > CHECK_INTERVAL_NANOS;
-        if (isDue || usableBytes < 3L * segmentBytes) {
+        if (isDue || usableBytes < 3L * segmentBytes + 2 * headroomBytes) {
             try {
                 usableBytes = disk.usableBytes();
             } catch (IOException e) {
@@ -91,9 +101,32 @@ final class DiskReserve {
         if (isDue) {
             checkedAt = now == 0 ? 1 : now;
             isFull = false;
+            headroomBytes =
+                    Math.min(
+                            Math.max(HEADROOM_BYTES_MIN, (long) HEADROOM_SEGMENTS * segmentBytes),
+                            disk.totalBytes() / HEADROOM_SHARE);
         }
         long unallocated = isFull ? 0 : Math.max(0, usableBytes - SMALL_FILE_BYTES);
         return Math.max(0, clientBytesFree(writer, unallocated));
+    }
+
+    /// {@return the part of [#clientBytesFree] that leaves the headroom for deleting}
+    long appendBytesFree(LogWriter writer) {
+        long free = clientBytesFree(writer);
+        return Math.clamp(usableBytes - headroomBytes, 0, free);
+    }
+
+    /// Gives the next segment's space back if the disk lacks some for a rewrite. Any thread may
+    /// call it.
+    ///
+    /// @throws Disk.FullException if that does not suffice
+    void makeRoom(long bytes, String path) throws IOException {
+        if (disk.usableBytes() < bytes + SMALL_FILE_BYTES) {
+            releaseNextSegment();
+        }
+        if (disk.usableBytes() < bytes) {
+            throw new Disk.FullException("no space for " + path);
+        }
     }
 
     /// @param unallocated the number of bytes by which files can still grow

@@ -37,6 +37,7 @@ final class ErasureJob implements AutoCloseable {
             IndexCompactor compactor,
             Lock indexLock,
             ErasureProgress progress,
+            DiskReserve reserve,
             LongSupplier syncedEnd,
             LongConsumer onSanitized) {}
 
@@ -140,7 +141,13 @@ final class ErasureJob implements AutoCloseable {
                     new ErasurePolicy(request, parts.index, parts.entries, next.number());
             segment =
                     new SegmentErasure(
-                            folder, parts.segments, next, request, policy, parts.syncedEnd);
+                            folder,
+                            parts.segments,
+                            next,
+                            request,
+                            policy,
+                            parts.reserve,
+                            parts.syncedEnd);
         } else {
             // The operator may put the file back.
             saveChecked(segments.removeFirst().number(), false);

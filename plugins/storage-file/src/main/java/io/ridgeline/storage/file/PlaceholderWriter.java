@@ -5,6 +5,8 @@ import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.support.Placeholders;
+import java.io.IOException;
+import java.util.function.Predicate;
 
 /// Replaces unreadable entries of an unreplicated partition by placeholders, so that the replica
 /// can continue without them.
@@ -27,6 +29,10 @@ final class PlaceholderWriter {
     /// Replaces the entries that recovery did not find.
     void replaceMissing(String reason) {
         raiseHistory();
+        restoreDeletions(copy ->
+                copy.index() > log.last().index()
+                        ? copy.epoch() >= log.last().epoch()
+                        : log.nextMissing(copy.index()) == copy.index());
         long index = log.nextMissing(0);
         while (index >= 0) {
             index = log.nextMissing(replaceRange(index) + 1);
@@ -36,6 +42,10 @@ final class PlaceholderWriter {
 
     /// Reads the whole log, and replaces all damaged entries.
     void replaceDamaged() {
+        restoreDeletions(copy ->
+                copy.index() <= log.last().index()
+                        && copy.epoch() == log.epochAt(copy.index())
+                        && isDamaged(copy.index()));
         long first = 0;
         long index = 1;
         while (index <= log.last().index()) {
@@ -56,6 +66,39 @@ final class PlaceholderWriter {
         }
         if (first > 0) {
             log.gaveUp(events, "entry " + first + " and perhaps others cannot be read");
+        }
+    }
+
+    /// Puts back the lost tombstones and erasures that have a copy.
+    private void restoreDeletions(Predicate<Entry> isLost) {
+        try {
+            bucket.deletions()
+                    .forEach(
+                            log,
+                            copy -> {
+                                if (isLost.test(copy)) {
+                                    bucket.beforeRepair(log);
+                                    long location = bucket.put(log, copy.encoded(), false);
+                                    if (copy.index() > log.last().index()) {
+                                        log.replayEntry(copy, location);
+                                    } else {
+                                        log.applyRepair(copy, location);
+                                    }
+                                }
+                            });
+        } catch (IOException e) {
+            throw bucket.fail(e);
+        }
+    }
+
+    private boolean isDamaged(long index) {
+        try {
+            return log.reader().entries(index, index, 1).isEmpty();
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.DAMAGED) {
+                throw e;
+            }
+            return true;
         }
     }
 

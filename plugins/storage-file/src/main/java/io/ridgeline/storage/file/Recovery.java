@@ -82,7 +82,14 @@ final class Recovery implements LogScan.Visitor {
                 BucketFolder.open(disk, path, () -> storageIds.get().getLeastSignificantBits());
         Watermarks.Saved watermarks = Watermarks.read(disk, path);
         Bucket bucket =
-                new Bucket(folder, options, self, storageIds, spareTables, watermarks.change());
+                new Bucket(
+                        folder,
+                        options,
+                        self,
+                        storageIds,
+                        spareTables,
+                        watermarks.change(),
+                        new DeletionCopies(folder, !unreplicated.isEmpty()));
         @Nullable DiskFailure failure = DiskFailure.read(disk, path);
         new Recovery(folder, bucket, watermarks, failure, unreplicated, isRepair).run();
         return bucket;

@@ -42,6 +42,7 @@ final class SegmentCompactor implements AutoCloseable {
     private final Disk disk;
     private final SegmentFileCache segments;
     private final TrimmedSpace trimmed;
+    private final DiskReserve reserve;
     private final LongSupplier openSegment;
 
     /// The sizes of the files of full segments with trimmed events.
@@ -61,7 +62,9 @@ final class SegmentCompactor implements AutoCloseable {
             BucketFolder folder,
             SegmentFileCache segments,
             TrimmedSpace trimmed,
+            DiskReserve reserve,
             LongSupplier openSegment) {
+        this.reserve = reserve;
         this.trimmed = trimmed;
         this.folder = folder;
         this.disk = folder.disk();
@@ -281,9 +284,7 @@ final class SegmentCompactor implements AutoCloseable {
                 unpurgedBytes = purgedBytes;
                 return false;
             }
-            if (disk.usableBytes() < storedBytes - erasedBytes - purgedBytes) {
-                throw new Disk.FullException("no space for " + copyPath);
-            }
+            reserve.makeRoom(storedBytes - erasedBytes - purgedBytes, copyPath);
             disk.delete(copyPath);
             copy = disk.open(copyPath, true);
             writer = new CompactedFile.Writer(copy, (int) original.size(), segment.salt());

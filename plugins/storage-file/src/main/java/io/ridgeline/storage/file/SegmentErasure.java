@@ -32,6 +32,7 @@ final class SegmentErasure implements AutoCloseable {
     private final Manifest.Segment segment;
     private final ErasureRequest request;
     private final ErasurePolicy policy;
+    private final DiskReserve reserve;
     private final LongSupplier syncedEnd;
     private final String copyPath;
     private final DiskFile original;
@@ -50,8 +51,10 @@ final class SegmentErasure implements AutoCloseable {
             Manifest.Segment segment,
             ErasureRequest request,
             ErasurePolicy policy,
+            DiskReserve reserve,
             LongSupplier syncedEnd)
             throws IOException {
+        this.reserve = reserve;
         this.folder = folder;
         this.disk = folder.disk();
         this.segments = segments;
@@ -109,9 +112,9 @@ final class SegmentErasure implements AutoCloseable {
             return Status.DONE;
         } else if (!sanitizer.isChanged()) {
             return Status.DONE;
-        } else if (disk.usableBytes() < sanitizer.keptBytes()) {
-            throw new Disk.FullException("no space for " + copyPath);
-        } else if (Location.segment(syncedEnd.getAsLong()) == segment.number()) {
+        }
+        reserve.makeRoom(sanitizer.keptBytes(), copyPath);
+        if (Location.segment(syncedEnd.getAsLong()) == segment.number()) {
             return Status.OPEN;
         }
         disk.delete(copyPath);

@@ -37,6 +37,11 @@ public interface Disk {
     /// {@return the free space in bytes}
     long usableBytes() throws IOException;
 
+    /// {@return the size of the file system in bytes; `Long.MAX_VALUE` if it is not known}
+    default long totalBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /// {@return the time of a monotonic clock with no fixed origin, for retries and background
     /// work}
     long nanoTime();

@@ -100,6 +100,11 @@ public final class RealDisk implements Disk {
     }
 
     @Override
+    public long totalBytes() {
+        return root.toFile().getTotalSpace();
+    }
+
+    @Override
     public long nanoTime() {
         return System.nanoTime();
     }
