@@ -318,7 +318,7 @@ public final class Append {
         return request.build();
     }
 
-    private static StreamCondition condition(String name, Expect expect) {
+    static StreamCondition condition(String name, Expect expect) {
         StreamCondition.Builder condition =
                 StreamCondition.newBuilder().setStreamBytes(ByteString.copyFrom(Utf8.encode(name)));
         if (expect instanceof Expect.Version exact) {

@@ -1,15 +1,23 @@
 package io.ridgeline.client;
 
+import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
+import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.ListRetentionRulesRequest;
+import io.ridgeline.api.v1.ListRetentionRulesResponse;
 import io.ridgeline.api.v1.RemoveRetentionRuleRequest;
+import io.ridgeline.api.v1.ResumeRetentionRequest;
 import io.ridgeline.api.v1.RetentionGrpc;
 import io.ridgeline.api.v1.SetRetentionRuleRequest;
+import io.ridgeline.api.v1.SetStreamMetadataRequest;
 import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.NodeSelector;
 import io.ridgeline.client.internal.Nodes;
+import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.UnaryCalls;
+import io.ridgeline.client.internal.Utf8;
 import java.util.List;
+import java.util.UUID;
 
 /// The rules by which the cluster [trims][Trim] old events in the background. Thread-safe.
 ///
@@ -26,14 +34,63 @@ public final class Retention {
 
     /// {@return the rules to which the user has access, sorted by prefix}
     public List<RetentionRule> list() {
-        return RidgelineClient.await(
-                        calls.askAny(
-                                RetentionGrpc.getListRetentionRulesMethod(),
-                                ListRetentionRulesRequest.getDefaultInstance()))
-                .getRulesList()
-                .stream()
+        return state().getRulesList().stream()
                 .map(each -> new RetentionRule(each.getRule()))
                 .toList();
+    }
+
+    private ListRetentionRulesResponse state() {
+        return RidgelineClient.await(
+                calls.askAny(
+                        RetentionGrpc.getListRetentionRulesMethod(),
+                        ListRetentionRulesRequest.getDefaultInstance()));
+    }
+
+    /// {@return the reasons, for people, why retention is paused or distrusts the clock; empty if
+    /// it runs} They last until [#resume].
+    public List<String> doubts() {
+        return List.copyOf(state().getDoubtsList());
+    }
+
+    /// Confirms the rules, the metadata, the groups and the time as they are, after a restore, a
+    /// last-resort recovery, damage or a jump of the clock. Needs access to all streams.
+    ///
+    /// @return the [#doubts] that this has ended
+    public List<String> resume() {
+        return List.copyOf(
+                command(
+                                RetentionGrpc.getResumeRetentionMethod(),
+                                ResumeRetentionRequest.getDefaultInstance())
+                        .getDoubtsList());
+    }
+
+    /// Replaces the metadata of a stream, and puts its `$maxAge` in seconds, `$maxCount` and `$tb`
+    /// into force. A plain append to `$$NAME` can only loosen these. The role `writer` suffices
+    /// unless it can delete more than before.
+    ///
+    /// @param stream the name of the stream, without `$$`
+    /// @param partitionKey empty if it is the name
+    /// @param json an object
+    /// @param expect the condition on the version of the metadata
+    /// @return the new version of the metadata
+    /// @throws VersionConflictException if the condition does not hold
+    public long setMetadata(String stream, String partitionKey, String json, Expect expect) {
+        String name = "$$" + Utf8.checked(stream);
+        AppendRequest.Builder append =
+                AppendRequest.newBuilder().setPartitionKey(Utf8.checked(partitionKey));
+        append.addEventsBuilder()
+                .setId(PositionCodec.encode(UUID.randomUUID()))
+                .setStream(name)
+                .setType("$metadata")
+                .setData(ByteString.copyFromUtf8(Utf8.checked(json)));
+        if (!(expect instanceof Expect.Any)) {
+            append.addConditionsBuilder().setStream(Append.condition(name, expect));
+        }
+        return command(
+                        RetentionGrpc.getSetStreamMetadataMethod(),
+                        SetStreamMetadataRequest.newBuilder().setAppend(append).build())
+                .getStreams(0)
+                .getLastVersion();
     }
 
     /// Adds a rule, or replaces the one for the same streams. The events that it deletes cannot be
@@ -87,11 +144,12 @@ public final class Retention {
         return new RetentionChange(
                 dryRun
                         ? RidgelineClient.await(calls.askAny(method, request))
-                        : RidgelineException.await(
-                                calls.command(method, request, NodeSelector.any(nodes, false)),
-                                Failure.of(
-                                        ErrorCode.CANCELLED,
-                                        Outcome.UNKNOWN,
-                                        "interrupted while waiting")));
+                        : command(method, request));
+    }
+
+    private <Q, R> R command(MethodDescriptor<Q, R> method, Q request) {
+        return RidgelineException.await(
+                calls.command(method, request, NodeSelector.any(nodes, false)),
+                Failure.of(ErrorCode.CANCELLED, Outcome.UNKNOWN, "interrupted while waiting"));
     }
 }

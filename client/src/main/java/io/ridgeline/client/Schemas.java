@@ -7,6 +7,7 @@ import io.ridgeline.api.v1.ListSchemasRequest;
 import io.ridgeline.api.v1.ListSchemasResponse;
 import io.ridgeline.api.v1.RegisterSchemaRequest;
 import io.ridgeline.api.v1.RegisterSchemaResponse;
+import io.ridgeline.api.v1.ResumeSchemasRequest;
 import io.ridgeline.api.v1.Schema;
 import io.ridgeline.api.v1.SchemaRegistryGrpc;
 import io.ridgeline.api.v1.SetCompatibilityRequest;
@@ -152,6 +153,16 @@ public final class Schemas {
     /// @param types as in [#setCompatibility]
     public void removeCompatibility(String types) {
         setRule(types, io.ridgeline.api.v1.Compatibility.COMPATIBILITY_UNSPECIFIED);
+    }
+
+    /// Accepts the registry as it is after damage. Until then, registrations must name their id.
+    ///
+    /// @return false if it was not damaged
+    public boolean resume() {
+        return change(
+                        SchemaRegistryGrpc.getResumeSchemasMethod(),
+                        ResumeSchemasRequest.getDefaultInstance())
+                .getChanged();
     }
 
     private void setRule(String types, io.ridgeline.api.v1.Compatibility compatibility) {

@@ -172,6 +172,10 @@ final class Scenario {
             run("retention list");
             run("retention remove sensor-");
         }
+        if (transcript.has("retention resume")) {
+            run("retention resume");
+            run("schema resume");
+        }
         Json appended = run("append poison-1 --type Poison --data 1");
         transcript.set(
                 "event", first(appended, ".partition") + ":0:" + first(appended, ".lastSequence"));

@@ -41,6 +41,7 @@ import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.RetentionRule;
 import io.ridgeline.api.v1.RetryParkedStreamsRequest;
 import io.ridgeline.api.v1.SetRetentionRuleRequest;
+import io.ridgeline.api.v1.SetStreamMetadataRequest;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.api.v1.UserInfo;
@@ -283,7 +284,7 @@ class AccessMatrixIT {
                 rows,
                 Audience.UNLIMITED_OPERATORS,
                 "SchemaRegistry",
-                "RegisterSchema SetCompatibility");
+                "RegisterSchema SetCompatibility ResumeSchemas");
         put(rows, Audience.READERS_OF_THE_STREAM, "ConsumerGroups", "Consume");
         put(rows, Audience.ANY_ROLE, "ConsumerGroups", "ListGroups");
         put(
@@ -301,7 +302,8 @@ class AccessMatrixIT {
                 rows,
                 Audience.TRIMMERS_OF_THE_STREAM,
                 "Retention",
-                "SetRetentionRule RemoveRetentionRule");
+                "SetRetentionRule RemoveRetentionRule ResumeRetention");
+        put(rows, Audience.WRITERS_OF_THE_STREAM, "Retention", "SetStreamMetadata");
         put(rows, Audience.ERASERS_OF_THE_STREAM, "Erasure", "Erase");
         put(rows, Audience.ERASERS_AND_OPERATORS, "Erasure", "GetErasureReceipt");
         put(rows, Audience.ADMINS, "Users", "AddUser ListUsers RemoveUser RotateToken");
@@ -342,6 +344,10 @@ class AccessMatrixIT {
                             SetRetentionRuleRequest.newBuilder()
                                     .setRule(RetentionRule.newBuilder().setPrefix(FOREIGN))
                                     .setDryRun(true)
+                                    .build();
+                    case "Retention/SetStreamMetadata" ->
+                            SetStreamMetadataRequest.newBuilder()
+                                    .setAppend(append(event("$$" + FOREIGN, "$metadata", "{}")))
                                     .build();
                     case "Erasure/Erase" ->
                             EraseRequest.newBuilder().setStream(FOREIGN).setDryRun(true).build();

@@ -62,6 +62,8 @@ class CompletenessIT {
                     "get",
                     "retention list",
                     "retention remove",
+                    "retention resume",
+                    "schema resume",
                     "retention set",
                     "group await",
                     "group consume",

@@ -40,7 +40,8 @@ import picocli.CommandLine.Parameters;
             SchemaCommand.Check.class,
             SchemaCommand.ListAll.class,
             SchemaCommand.Show.class,
-            SchemaCommand.Rules.class
+            SchemaCommand.Rules.class,
+            SchemaCommand.Resume.class
         })
 public final class SchemaCommand {
     @Mixin CommonOptions common = new CommonOptions();
@@ -298,6 +299,21 @@ public final class SchemaCommand {
 
         private static String nameOf(Compatibility compatibility) {
             return compatibility.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    @Command(
+            name = "resume",
+            description = "Accept the registry as it is after damage.",
+            footer = {"", "First register the lost schemas again, with --schema-id."})
+    static final class Resume extends MonitoringCommand {
+        @Override
+        protected void run(RidgelineClient client) {
+            boolean isChanged = client.schemas().resume();
+            print(
+                    isChanged ? "resumed" : "unchanged",
+                    isChanged ? "the registry assigns ids again" : "the registry is not damaged",
+                    new JsonFields().put("changed", isChanged));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.ridgeline.cli.retention;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.command.CommandGroup;
 import io.ridgeline.cli.output.Table;
+import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
 import java.util.List;
@@ -16,8 +17,24 @@ import picocli.CommandLine.Command;
             "",
             "Each stream follows the rule with the longest prefix. A rule trims: it is not erasure."
         },
-        subcommands = {SetCommand.class, RetentionCommand.ListRules.class, RemoveCommand.class})
+        subcommands = {
+            SetCommand.class,
+            RetentionCommand.ListRules.class,
+            RemoveCommand.class,
+            ResumeCommand.class
+        })
 public final class RetentionCommand extends CommandGroup {
+    /// Warns if the rules are not being enforced.
+    static void warnOfDoubts(RidgelineClient client, Terminal terminal) {
+        client.retention()
+                .doubts()
+                .forEach(doubt ->
+                        terminal.warn(
+                                "RETENTION_PAUSED",
+                                doubt
+                                        + "; if the rules and the clock are right, run 'ridgeline retention resume'"));
+    }
+
     @Command(name = "list", description = "List the rules.")
     static final class ListRules extends ClientCommand {
         @Override
@@ -25,6 +42,7 @@ public final class RetentionCommand extends CommandGroup {
             List<RetentionRule> rules;
             try (RidgelineClient client = connect()) {
                 rules = client.retention().list();
+                warnOfDoubts(client, terminal());
             }
             if (common.json) {
                 rules.forEach(rule -> printJson(RuleText.json(rule)));

@@ -43,6 +43,7 @@ final class SetCommand extends RuleCommand {
     public Integer call() {
         RetentionRule rule = rule();
         try (RidgelineClient client = connect()) {
+            RetentionCommand.warnOfDoubts(client, terminal());
             apply(
                     rule,
                     client.retention().previewSet(rule),

@@ -3,9 +3,12 @@ package io.ridgeline.engine.context;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.event.Ordinals;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /// A hybrid logical clock (Kulkarni and others, 2014). Not thread-safe.
 ///
@@ -104,6 +107,17 @@ public final class HybridClock implements NodeClock {
         long at = monotonicMicros();
         peers.put(peer, new PeerWall(micros - at, at));
         sampleWall(at);
+    }
+
+    /// {@return the wall clocks of those of some other nodes that were heard lately, in
+    /// microseconds since 1970}
+    public List<Long> wallsOf(Collection<NodeId> nodes) {
+        long at = monotonicMicros();
+        sampleWall(at);
+        return nodes.stream()
+                .flatMap(each -> Stream.ofNullable(peers.get(each)))
+                .map(peer -> at + peer.offset())
+                .toList();
     }
 
     private long monotonicMicros() {

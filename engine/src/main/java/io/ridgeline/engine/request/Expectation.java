@@ -66,4 +66,9 @@ public sealed interface Expectation {
             return lastVersion == version;
         }
     }
+
+    /// {@return the expectation that the next event gets a version}
+    static Expectation nextVersion(long version) {
+        return version == 0 ? new NoStream() : new ExactVersion(version - 1);
+    }
 }

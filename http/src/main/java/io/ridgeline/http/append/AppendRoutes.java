@@ -51,7 +51,7 @@ public final class AppendRoutes {
                 new Route(
                         HttpMethod.PUT,
                         "/v1/streams/{stream}/metadata",
-                        List.of("expect", "partitionKey"),
+                        List.of("expect", "partitionKey", "enforce"),
                         this::putMetadata),
                 new Route(
                         HttpMethod.POST,
@@ -87,6 +87,7 @@ public final class AppendRoutes {
         StreamAddress target = StreamAddress.of(exchange).metadata();
         Transaction transaction = onStream(exchange, target);
         MediaTypes.require(exchange.request(), List.of(MediaTypes.JSON));
+        boolean enforces = exchange.parameters().isChosen("enforce", "false", "true");
         return exchange.body(bodies.dataLimit(), body -> JsonValue.parse("body", body.nioBuffer()))
                 .compose(value -> {
                     if (!value.json().startsWith("{")) {
@@ -96,7 +97,7 @@ public final class AppendRoutes {
                             target,
                             EventData.json(MetadataStreams.TYPE, value.json())
                                     .withId(transaction.nextId(target.partitionKey())));
-                    return transaction.commit();
+                    return enforces ? transaction.commitEnforced() : transaction.commit();
                 })
                 .onSuccess(result -> tagged(exchange, result).send(204));
     }

@@ -12,6 +12,8 @@ import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.api.v1.PartitionPosition;
+import io.ridgeline.api.v1.RetentionGrpc;
+import io.ridgeline.api.v1.SetStreamMetadataRequest;
 import io.ridgeline.api.v1.Tag;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.internal.Micros;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 
 /// The events and conditions of one request, by partition key.
 final class Transaction {
@@ -116,6 +119,19 @@ final class Transaction {
 
     /// Sends the transaction to the store.
     Future<Result> commit() {
+        return send(request -> batcher.send(exchange, request));
+    }
+
+    /// Sends metadata to the store, which puts its limits into force.
+    Future<Result> commitEnforced() {
+        return send(request ->
+                exchange.call(
+                        RetentionGrpc.getSetStreamMetadataMethod(),
+                        SetStreamMetadataRequest.newBuilder().setAppend(request).build()));
+    }
+
+    /// @param send takes a transaction with one partition key
+    private Future<Result> send(Function<AppendRequest, Future<AppendResponse>> send) {
         List<AppendRequest> requests =
                 parts.values().stream().map(AppendRequest.Builder::build).toList();
         // While the store works, only its own copy counts towards the memory for appends.
@@ -123,7 +139,7 @@ final class Transaction {
         List<String> keys = requests.stream().map(AppendRequest::getPartitionKey).toList();
         Future<List<AppendResponse>> responses =
                 requests.size() == 1
-                        ? batcher.send(exchange, traced(requests.getFirst())).map(List::of)
+                        ? send.apply(traced(requests.getFirst())).map(List::of)
                         : exchange.call(
                                         EventStoreGrpc.getAppendAcrossMethod(),
                                         AppendAcrossRequest.newBuilder()

@@ -7,6 +7,8 @@ import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetBoundsResponse;
+import io.ridgeline.api.v1.RetentionGrpc;
+import io.ridgeline.api.v1.SetStreamMetadataRequest;
 import io.ridgeline.api.v1.StreamVersions;
 import io.ridgeline.api.v1.Trim;
 import io.ridgeline.kurrentdb.call.ClientErrors;
@@ -48,8 +50,19 @@ final class Writer {
         if (write.events().isEmpty()) {
             return check(write);
         } else if (write.stream().isMetadata()) {
-            return StreamMetadata.write(
-                    store, write, deadline, () -> submit(write, write.toRequest().build()));
+            SetStreamMetadataRequest request =
+                    SetStreamMetadataRequest.newBuilder()
+                            .setAppend(write.toRequest())
+                            .setChangesOnly(true)
+                            .build();
+            return run(
+                    List.of(write),
+                    () ->
+                            List.of(
+                                    store.unary(
+                                            RetentionGrpc.getSetStreamMetadataMethod(),
+                                            request,
+                                            retries.deadline())));
         }
         return submit(write, write.toRequest().build());
     }

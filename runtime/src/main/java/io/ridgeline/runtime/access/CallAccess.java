@@ -204,6 +204,11 @@ public final class CallAccess {
         return null;
     }
 
+    /// {@return whether the user may trim streams}
+    public boolean mayTrim() {
+        return user.has(Permission.TRIM);
+    }
+
     /// Checks that the user may trim streams.
     ///
     /// @throws RefusedException if not

@@ -15,6 +15,9 @@ public final class InternalStreams {
     /// The stream of the rules of retention, and its partition key.
     public static final String RETENTION = "$retention";
 
+    /// The stream with the progress of retention, under the key of the rules.
+    public static final String RETENTION_PROGRESS = "$retention/progress";
+
     private InternalStreams() {}
 
     /// {@return whether a stream is one of these}
@@ -22,7 +25,8 @@ public final class InternalStreams {
         return stream.equals(SCHEMAS)
                 || stream.equals(GROUPS)
                 || stream.equals(PARKED_ERRORS)
-                || stream.equals(RETENTION);
+                || stream.equals(RETENTION)
+                || stream.equals(RETENTION_PROGRESS);
     }
 
     /// {@return whether lists of streams and exports leave a stream out}

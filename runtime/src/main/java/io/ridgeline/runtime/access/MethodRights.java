@@ -19,7 +19,8 @@ final class MethodRights {
             names(
                     EventStoreGrpc.getAppendMethod(),
                     EventStoreGrpc.getAppendStreamMethod(),
-                    EventStoreGrpc.getAppendAcrossMethod());
+                    EventStoreGrpc.getAppendAcrossMethod(),
+                    RetentionGrpc.getSetStreamMetadataMethod());
 
     /// Clients need the first two to find the nodes. The others check themselves that their user
     /// has a role.
@@ -55,7 +56,8 @@ final class MethodRights {
                             name.equals(ConsumerGroupsGrpc.getConsumeMethod().getFullMethodName())
                                     ? Permission.READ
                                     : Permission.OPERATE;
-                    case RetentionGrpc.SERVICE_NAME -> Permission.TRIM;
+                    case RetentionGrpc.SERVICE_NAME ->
+                            WRITES.contains(name) ? Permission.WRITE : Permission.TRIM;
                     case ErasureGrpc.SERVICE_NAME -> Permission.ERASE;
                     default -> Permission.MANAGE_USERS;
                 });

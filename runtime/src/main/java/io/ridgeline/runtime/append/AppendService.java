@@ -2,11 +2,16 @@ package io.ridgeline.runtime.append;
 
 import io.grpc.ServerCall;
 import io.grpc.stub.StreamObserver;
+import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.append.message.AppendLimits;
+import io.ridgeline.runtime.append.message.AppendRequestParser;
+import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.EncodedMessage;
@@ -60,6 +65,23 @@ public final class AppendService {
             byte[] message, long callDeadlineNanos, StreamObserver<EncodedMessage> response) {
         new AppendAcrossCall(dependencies, context, admission, driver, response)
                 .start(message, callDeadlineNanos);
+    }
+
+    /// Parses an `AppendRequest` that another feature submits, with the checks of an `Append` call.
+    ///
+    /// @throws RefusedException if it is invalid, or not permitted
+    public ParsedAppend parse(byte[] message, CallAccess caller) {
+        ParsedAppend append =
+                AppendRequestParser.parseRequest(
+                        message, dependencies.limits(), System.currentTimeMillis() * 1_000);
+        Refusal refusal =
+                append.transaction() == null
+                        ? append.refusal()
+                        : dependencies.router().check(append, append.transaction(), caller);
+        if (refusal != null) {
+            throw new RefusedException(refusal);
+        }
+        return append;
     }
 
     /// Adds a partition, so that its overdue locks are resolved. Called before its shard starts.

@@ -35,6 +35,7 @@ public final class InternalAppend {
             StreamCondition expected,
             String type,
             String contentType,
+            ByteBuffer metadata,
             ByteBuffer data,
             Refusal unknown) {
         StreamKey stream = expected.stream();
@@ -47,7 +48,7 @@ public final class InternalAppend {
                         TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
                         0,
                         List.of(),
-                        ByteBuffer.allocate(0),
+                        metadata,
                         data);
         return execute(
                 context,

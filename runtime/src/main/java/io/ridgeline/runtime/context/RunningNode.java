@@ -64,6 +64,11 @@ public final class RunningNode {
         return partitions;
     }
 
+    /// {@return the storage, for the values that a node keeps outside its logs}
+    public EventStorage storage() {
+        return storage;
+    }
+
     /// {@return the loops, one for each bucket}
     public List<ShardLoop> loops() {
         return loops;

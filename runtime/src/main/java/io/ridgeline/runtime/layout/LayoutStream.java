@@ -17,6 +17,7 @@ import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -100,6 +101,7 @@ record LayoutStream(NodeContext context, Partition partition) {
                 new StreamCondition(KEY, after.unchanged()),
                 NAME,
                 "application/octet-stream",
+                ByteBuffer.allocate(0),
                 layout.encode(),
                 CommandRefusals.timedOut(partition.id()));
     }

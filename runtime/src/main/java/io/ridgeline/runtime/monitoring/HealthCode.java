@@ -45,6 +45,12 @@ enum HealthCode {
     GROUP_STALLED(
             false,
             "Run 'ridgeline group show NAME', and start or check the members. Delete a group that is not needed."),
+    SCHEMAS_DAMAGED(
+            false,
+            "Check 'ridgeline schema list', register the missing schemas with --schema-id, and run 'ridgeline schema resume'."),
+    RETENTION_PAUSED(
+            false,
+            "Check the clock, 'ridgeline retention list' and 'ridgeline group list', and run 'ridgeline retention resume'."),
     RETENTION_STALLED(
             false,
             "Let the group catch up, or delete it. To delete events that it has not handled, set the rule with --ignore-groups."),

@@ -16,7 +16,7 @@ import io.ridgeline.runtime.context.PeerMessages;
 import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.memory.MemoryUse;
-import io.ridgeline.runtime.retention.RetentionService;
+import io.ridgeline.runtime.retention.RetentionLoop;
 import io.ridgeline.runtime.shard.EntrySizes;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.ShardLoop;
@@ -37,6 +37,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,7 @@ public final class NodeMonitor {
     private final GroupChecks groupChecks;
     private final GroupMeters groupMeters;
     private final RetentionChecks retentionChecks;
+    private final BooleanSupplier areSchemasDamaged;
     private final ClockOffsets clocks;
     private final Map<ShardLoop, StatusRequest> requests = new HashMap<>();
     private final SortedMap<PartitionId, PartitionMonitor> partitions = new TreeMap<>();
@@ -79,7 +81,8 @@ public final class NodeMonitor {
             MonitoredNode node,
             NodeMetrics metrics,
             SecurityChecks security,
-            RetentionService retention,
+            RetentionLoop retention,
+            BooleanSupplier areSchemasDamaged,
             MeterRegistry registry) {
         this.security = security;
         this.node = node;
@@ -90,6 +93,7 @@ public final class NodeMonitor {
         groupMeters = new GroupMeters(registry, groupChecks);
         retentionChecks = new RetentionChecks(retention, config.stalledAfter());
         retentionChecks.register(registry);
+        this.areSchemasDamaged = areSchemasDamaged;
         Gauge.builder("ridgeline.backup.timestamp", () -> node.lastBackupMillis().getAsLong() / 1e3)
                 .baseUnit("seconds")
                 .description(
@@ -173,6 +177,11 @@ public final class NodeMonitor {
         List<GroupStatus> groups = node.groups().ledGroups();
         groupChecks.check(groups, findings);
         retentionChecks.check(findings, now);
+        if (areSchemasDamaged.getAsBoolean()) {
+            findings.add(
+                    HealthCode.SCHEMAS_DAMAGED,
+                    "the schema registry may have lost a change, so it assigns no ids");
+        }
         NodeDetails sample = next.addAllFindings(findings.toList()).build();
         meters.update(sample, subscribers);
         groupMeters.update(groups);

@@ -2,14 +2,14 @@ package io.ridgeline.runtime.monitoring;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.ridgeline.runtime.retention.RetentionService;
+import io.ridgeline.runtime.retention.RetentionLoop;
 import java.time.Duration;
 import java.util.function.Predicate;
 
-/// The finding and the meter of retention. Every user may see findings, so they name no streams.
+/// The findings and the meter of retention. Every user may see findings, so they name no streams.
 ///
 /// @param patience the time without progress after which a rule is reported
-record RetentionChecks(RetentionService retention, Duration patience) {
+record RetentionChecks(RetentionLoop retention, Duration patience) {
     private static final int NAMED_MAX = 10;
 
     void register(MeterRegistry registry) {
@@ -20,11 +20,12 @@ record RetentionChecks(RetentionService retention, Duration patience) {
     }
 
     void check(HealthFindings findings, long nowNanos) {
-        Predicate<RetentionService.Wait> isLong =
+        retention.doubts().forEach(doubt -> findings.add(HealthCode.RETENTION_PAUSED, doubt));
+        Predicate<RetentionLoop.Wait> isLong =
                 wait -> nowNanos - wait.sinceNanos() > patience.toNanos();
         retention.waitsForGroups().stream()
                 .filter(isLong)
-                .map(RetentionService.Wait::cause)
+                .map(RetentionLoop.Wait::cause)
                 .distinct()
                 .sorted()
                 .limit(NAMED_MAX)

@@ -1,31 +1,39 @@
 package io.ridgeline.runtime.read;
 
-import com.google.protobuf.ByteString;
-import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.runtime.read.cursor.EventSink;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.KeyPartitions;
 import io.ridgeline.runtime.read.position.ReadIndex;
-import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
-/// Reads a stream in a replica on this node, for the node itself. All methods block. One instance
-/// sees the events up to one position.
+/// Reads a stream for the node itself. All methods block. One instance sees the events up to one
+/// position.
 public final class InternalStreamReader {
+    /// Most scans end after a few events.
+    private static final int FIRST_PAGE_BYTES = 256;
+
+    private static final int PAGE_BYTES_MAX = 256 << 10;
+
     private final KeyPartitions partitions;
     private final StreamKey stream;
     private final ReadIndex.UpTo end;
 
-    private InternalStreamReader(KeyPartitions partitions, StreamKey stream, ReadIndex.UpTo end) {
+    InternalStreamReader(KeyPartitions partitions, StreamKey stream, ReadIndex.UpTo end) {
         this.partitions = partitions;
         this.stream = stream;
         this.end = end;
@@ -36,15 +44,7 @@ public final class InternalStreamReader {
     /// @throws RefusedException if the replica cannot confirm that in time
     public static InternalStreamReader linearizable(
             ReadService reads, StreamKey stream, Duration timeout) {
-        KeyPartitions partitions = reads.partitions().localPartitionsOfKey(stream.partitionKey());
-        Partition partition = partitions.owner();
-        ReadIndex.UpTo end =
-                reads.readIndexes()
-                        .await(partition, new ReadIndexRequest.Level.Linearizable(), timeout);
-        if (end.end() != null) {
-            throw new RefusedException(ReadRefusals.awaitingChildren(partition.id()));
-        }
-        return new InternalStreamReader(partitions, stream, end);
+        return new ReadSnapshot(reads, reads.partitions(), timeout).of(stream);
     }
 
     /// {@return a reader of the events that this node knows to be confirmed}
@@ -62,8 +62,73 @@ public final class InternalStreamReader {
     ///
     /// @throws RefusedException if the replica cannot be read
     public long nextVersion() {
+        return checked(() -> partitions.nextVersion(stream, end.index()));
+    }
+
+    /// {@return the lowest version that is not trimmed; `Long.MAX_VALUE` after a tombstone}
+    public long firstVersion() {
+        return checked(() -> partitions.firstVersion(stream, end.index()));
+    }
+
+    /// {@return the partitions that have had its key, oldest first}
+    public List<Partition> partitions() {
+        return partitions.all();
+    }
+
+    /// {@return the stored event with an id under the stream's key}
+    public Optional<Events> find(UUID id) {
+        return checked(() ->
+                partitions.all().reversed().stream()
+                        .flatMap(partition ->
+                                partition
+                                        .reader()
+                                        .event(
+                                                stream.partitionKey(),
+                                                id,
+                                                partitions.lastIndex(partition, end.index()))
+                                        .stream())
+                        .findFirst()
+                        .map(InternalStreamReader::eventAt));
+    }
+
+    private static Events eventAt(EventLocation location) {
+        Events event = location.entry().transaction().firstEvent();
+        for (int place = 0; place < location.place(); place++) {
+            event.next();
+        }
+        return event;
+    }
+
+    /// Passes on the events from a version on, until the sink returns false.
+    public void scan(long fromVersion, Direction direction, EventSink sink) {
+        AtomicBoolean isOver = new AtomicBoolean();
+        EventSink watched =
+                (partition, transaction, event) -> {
+                    isOver.set(!sink.accept(partition, transaction, event));
+                    return !isOver.get();
+                };
+        for (Partition partition :
+                direction == Direction.FORWARD ? partitions.all() : partitions.all().reversed()) {
+            PartitionCursor cursor = new PartitionCursor(partition, stream, direction, fromVersion);
+            int bytes = FIRST_PAGE_BYTES;
+            while (!isOver.get() && readPage(cursor, bytes, watched)) {
+                bytes = Math.min(4 * bytes, PAGE_BYTES_MAX);
+            }
+        }
+    }
+
+    private boolean readPage(PartitionCursor cursor, int bytesMax, EventSink sink) {
+        return checked(
+                () -> cursor.read(partitions.endOf(cursor.partition(), end), bytesMax, sink));
+    }
+
+    /// A log that was deleted for a rebuild seems empty, so a result counts only if the replicas
+    /// are still readable.
+    private <T> T checked(Supplier<T> query) {
         try {
-            return partitions.nextVersion(stream, end.index());
+            T result = query.get();
+            partitions.all().forEach(CallReadIndexes::readable);
+            return result;
         } catch (StorageException e) {
             throw new RefusedException(Refusal.storageFailed(e));
         }
@@ -76,26 +141,14 @@ public final class InternalStreamReader {
     public List<InternalEvent> read(long fromVersion, int bytesMax) {
         List<InternalEvent> events = new ArrayList<>();
 
-        EventSink sink =
-                (_, _, event) ->
-                        events.add(
-                                new InternalEvent(
-                                        event.version(),
-                                        event.id(),
-                                        event.type(),
-                                        ByteString.copyFrom(event.data())));
-        try {
-            for (Partition partition : partitions.all()) {
-                PartitionCursor cursor =
-                        new PartitionCursor(partition, stream, Direction.FORWARD, fromVersion);
-                boolean mayHaveMore = true;
-                while (events.isEmpty() && mayHaveMore) {
-                    mayHaveMore = cursor.read(partitions.endOf(partition, end), bytesMax, sink);
-                }
-                CallReadIndexes.readable(partition);
+        EventSink sink = (_, _, event) -> events.add(InternalEvent.of(event));
+        for (Partition partition : partitions.all()) {
+            PartitionCursor cursor =
+                    new PartitionCursor(partition, stream, Direction.FORWARD, fromVersion);
+            boolean mayHaveMore = true;
+            while (events.isEmpty() && mayHaveMore) {
+                mayHaveMore = readPage(cursor, bytesMax, sink);
             }
-        } catch (StorageException e) {
-            throw new RefusedException(Refusal.storageFailed(e));
         }
         return events;
     }

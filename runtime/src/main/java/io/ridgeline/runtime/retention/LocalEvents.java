@@ -6,36 +6,22 @@ import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
-import io.ridgeline.api.v1.AppendRequest;
-import io.ridgeline.api.v1.AppendResponse;
-import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.Direction;
-import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.EventStoreGrpc;
-import io.ridgeline.api.v1.GetBoundsRequest;
-import io.ridgeline.api.v1.GetBoundsResponse;
+import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadResponse;
-import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.RecordedEvent;
-import io.ridgeline.api.v1.RetentionRule;
-import io.ridgeline.api.v1.Trim;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -92,23 +78,23 @@ final class LocalEvents {
         }
     }
 
-    /// Reads the events of the streams that a rule may cover, in the cluster order, as [#read]
-    /// does.
+    /// Reads events in the cluster order, as [#read] does.
     ///
     /// @param after −1 for the beginning
     boolean readAfter(
-            RetentionRule rule,
-            long after,
-            BooleanSupplier isOver,
-            Predicate<RecordedEvent> reader) {
-        ReadAllRequest.Builder request = ordered();
-        if (!rule.getPrefix().isEmpty()) {
-            request.getFilterBuilder().addStreamPrefixes(rule.getPrefix());
-        }
+            Filter filter, long after, BooleanSupplier isOver, Predicate<RecordedEvent> reader) {
+        ReadAllRequest.Builder request = ordered().setFilter(filter);
         if (after >= 0) {
             request.getStartBuilder().setOrdinal(after);
         }
         return read(EventStoreGrpc.getReadAllMethod(), request.build(), isOver, reader);
+    }
+
+    /// {@return the filter for the streams with a prefix, which may be empty}
+    static Filter withPrefix(String prefix) {
+        return prefix.isEmpty()
+                ? Filter.getDefaultInstance()
+                : Filter.newBuilder().addStreamPrefixes(prefix).build();
     }
 
     /// {@return the ordinal of the newest event; −1 if there is none}
@@ -129,70 +115,13 @@ final class LocalEvents {
     }
 
     private Optional<RecordedEvent> first(ReadAllRequest.Builder request) {
-        return first(EventStoreGrpc.getReadAllMethod(), request.setLimit(1).build());
-    }
-
-    /// {@return the last event of a stream, with every write that was acknowledged before}
-    Optional<RecordedEvent> last(String stream) {
-        return first(
-                EventStoreGrpc.getReadStreamMethod(),
-                ReadStreamRequest.newBuilder()
-                        .setStream(stream)
-                        .setDirection(Direction.BACKWARD)
-                        .setConsistency(Consistency.LINEARIZABLE)
-                        .setLimit(1)
-                        .build());
-    }
-
-    private <Q> Optional<RecordedEvent> first(MethodDescriptor<Q, ReadResponse> method, Q request) {
         List<RecordedEvent> found = new ArrayList<>();
-        read(method, request, () -> false, found::add);
+        read(
+                EventStoreGrpc.getReadAllMethod(),
+                request.setLimit(1).build(),
+                () -> false,
+                found::add);
         return found.stream().findFirst();
-    }
-
-    GetBoundsResponse bounds(StreamKey stream) {
-        return ask(
-                EventStoreGrpc.getGetBoundsMethod(),
-                GetBoundsRequest.newBuilder()
-                        .setPartitionKey(stream.partitionKey())
-                        .setStream(stream.stream())
-                        .build());
-    }
-
-    /// Trims streams side by side.
-    ///
-    /// @param lastVersions the last version to delete in each stream
-    void trim(List<Map.Entry<StreamKey, Long>> lastVersions) {
-        EventStoreGrpc.EventStoreFutureStub store =
-                EventStoreGrpc.newFutureStub(channel.get()).withDeadlineAfter(TIMEOUT);
-        List<Future<AppendResponse>> results = new ArrayList<>();
-        for (Map.Entry<StreamKey, Long> each : lastVersions) {
-            results.add(
-                    store.append(
-                            AppendRequest.newBuilder()
-                                    .setPartitionKey(each.getKey().partitionKey())
-                                    .setTrim(
-                                            Trim.newBuilder()
-                                                    .setId(Uuids.encode(UUID.randomUUID()))
-                                                    .setStream(each.getKey().stream())
-                                                    .setUpToVersion(each.getValue()))
-                                    .build()));
-        }
-        results.forEach(LocalEvents::awaitTrim);
-    }
-
-    private static void awaitTrim(Future<AppendResponse> result) {
-        try {
-            result.get();
-        } catch (ExecutionException e) {
-            Refusal refusal = Refusal.from(Objects.requireNonNull(e.getCause()));
-            if (refusal.code() != ErrorCode.STREAM_DELETED) {
-                throw new RefusedException(refusal);
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new RefusedException(Refusal.stopping());
-        }
     }
 
     static StreamKey streamOf(RecordedEvent event) {

@@ -1,127 +1,114 @@
 package io.ridgeline.runtime.retention;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Channel;
 import io.grpc.Deadline;
+import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.ListRetentionRulesRequest;
 import io.ridgeline.api.v1.ListRetentionRulesResponse;
 import io.ridgeline.api.v1.RemoveRetentionRuleRequest;
+import io.ridgeline.api.v1.ResumeRetentionResponse;
 import io.ridgeline.api.v1.RetentionChange;
 import io.ridgeline.api.v1.RetentionRule;
 import io.ridgeline.api.v1.RetentionRuleStatus;
 import io.ridgeline.api.v1.SetRetentionRuleRequest;
+import io.ridgeline.api.v1.SetStreamMetadataRequest;
+import io.ridgeline.engine.retention.RetentionClock;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.append.AppendService;
+import io.ridgeline.runtime.append.message.AppendResponseWriter;
+import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.call.BlockingCalls;
 import io.ridgeline.runtime.call.CallDeadlines;
-import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.NodeContext;
-import io.ridgeline.runtime.read.InternalStreamReader;
 import io.ridgeline.runtime.read.ReadService;
-import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.read.ReadSnapshot;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.wire.ProtoOutput;
+import io.ridgeline.spi.event.Ordinals;
+import io.ridgeline.spi.storage.EventStorage;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /// The entry point for retention: it answers the commands, and has the rules enforced (decision
 /// 52). Thread-safe; no method blocks.
 public final class RetentionService {
-    private static final Logger LOG = Logger.getLogger(RetentionService.class);
-
     private static final Duration PREVIEW_TIME_MAX = Duration.ofSeconds(5);
 
     private final NodeContext context;
     private final ReadService reads;
-    private final RidgelineConfig.Retention config;
+    private final AppendService appends;
     private final LocalEvents events;
     private final RuleStore store;
-    private final Enforcer enforcer;
+    private final AgreedTime time;
+    private final RetentionLoop loop;
     private final BlockingCalls calls = new BlockingCalls("retention commands", 64);
-
-    /// The reason why the last round has failed, and the time of the first failure in a row.
-    private volatile @Nullable Wait failure;
-
-    /// Something that holds up a rule.
-    ///
-    /// @param cause the name of a group, or the message of an error
-    public record Wait(String cause, long sinceNanos) {}
+    private final BlockingCalls metadataCalls = new BlockingCalls("changes of metadata", 64);
 
     /// @param channel to this node's own API, for the node itself. It is first used once there are
     ///   rules
+    /// @param storage throws [RefusedException] until the node runs
     public RetentionService(
             NodeContext context,
             ReadService reads,
+            AppendService appends,
             RidgelineConfig.Retention config,
-            Supplier<Channel> channel) {
+            Supplier<Channel> channel,
+            Supplier<EventStorage> storage) {
         this.context = context;
         this.reads = reads;
-        this.config = config;
+        this.appends = appends;
         events = new LocalEvents(channel);
-        store = new RuleStore(context, events);
-        enforcer = new Enforcer(events, store, config.trimsPerSecond());
+        store = new RuleStore(context, reads);
+        time = new AgreedTime(context.time().clock(), storage);
+        loop = new RetentionLoop(context, reads, config, events, store, time);
     }
 
-    /// Starts to enforce the rules whenever this node coordinates their stream.
-    public void start() {
-        if (config.trimsPerSecond() > 0) {
-            context.threads()
-                    .timer("retention")
-                    .repeat(config.interval(), config.interval(), this::enforce);
-        }
+    /// {@return the work in the background}
+    public RetentionLoop loop() {
+        return loop;
     }
 
-    private void enforce() {
-        try {
-            boolean hasMore = true;
-            while (hasMore && isInCharge()) {
-                hasMore = enforcer.round();
+    /// Answers `SetStreamMetadata`.
+    public CompletableFuture<AppendResponse> setMetadata(
+            SetStreamMetadataRequest request, CallAccess caller) {
+        ParsedAppend append = appends.parse(request.getAppend().toByteArray(), caller);
+        return metadataCalls.run(() -> {
+            ProtoOutput out = new ProtoOutput(64);
+            AppendResponseWriter.writeResponse(
+                    out,
+                    new MetadataWriter(context, store, new ReadSnapshot(reads), caller, append)
+                            .write(request.getChangesOnly()));
+            try {
+                return AppendResponse.parseFrom(out.toByteArray());
+            } catch (InvalidProtocolBufferException e) {
+                throw new IllegalStateException(e);
             }
-            if (hasMore) {
-                enforcer.standBy();
+        });
+    }
+
+    /// Answers `ResumeRetention`.
+    public CompletableFuture<ResumeRetentionResponse> resume(CallAccess caller) {
+        requireAccess(RetentionRule.getDefaultInstance(), caller);
+        return calls.run(() -> {
+            ReadSnapshot snapshot = new ReadSnapshot(reads);
+            Collection<Partition> all = snapshot.allPartitions();
+            RuleStore.Stored stored = store.read(snapshot);
+            List<String> doubts = loop.doubtsAbout(stored);
+            // The node in charge may doubt the time although this one does not.
+            if (!doubts.isEmpty() || stored.nextVersion() > 0) {
+                store.accept(all, time.read(0).wall());
             }
-            failure = null;
-        } catch (RuntimeException e) {
-            Wait before = failure;
-            Refusal refusal = UnaryResponses.refusal(e);
-            if (before == null && !context.isStopping()) {
-                LOG.infof("retention will continue later: %s", refusal.message());
-            }
-            failure =
-                    new Wait(
-                            refusal.code().name(),
-                            before == null ? System.nanoTime() : before.sinceNanos());
-        }
-    }
-
-    /// A cluster that has never had a rule pays only for a local lookup.
-    private boolean isInCharge() {
-        return !context.isStopping()
-                && context.hasPartitions()
-                && context.self().equals(store.partition().coordinator())
-                && store.partition().published().readable()
-                && InternalStreamReader.local(reads, RuleStore.KEY).nextVersion() > 0;
-    }
-
-    /// {@return the groups that rules wait for} Only the node that enforces the rules has any.
-    public Collection<Wait> waitsForGroups() {
-        return enforcer.waits();
-    }
-
-    /// {@return the code of the error that keeps this node from enforcing the rules}
-    public Optional<Wait> failure() {
-        return Optional.ofNullable(failure);
-    }
-
-    /// {@return the number of trims that this node has issued}
-    public long trims() {
-        return enforcer.trims();
+            return ResumeRetentionResponse.newBuilder().addAllDoubts(doubts).build();
+        });
     }
 
     /// Answers `SetRetentionRule`.
@@ -167,7 +154,10 @@ public final class RetentionService {
             UnaryOperator<RuleSet> change,
             @Nullable Deadline previewEnd,
             CallAccess caller) {
-        RuleSet before = previewEnd != null ? store.read() : store.update(change);
+        RuleSet before =
+                previewEnd != null
+                        ? store.read(new ReadSnapshot(reads)).rules()
+                        : store.update(change);
         RuleSet after = change.apply(before);
         RetentionChange.Builder result =
                 RetentionChange.newBuilder().setChanged(!after.hasSameRules(before));
@@ -177,13 +167,33 @@ public final class RetentionService {
                     after.find(like)
                             .or(() -> after.enclosing(like))
                             .orElse(RetentionRule.getDefaultInstance());
+            // A dry run shows the most that can go, which is after an operator has confirmed the
+            // clock.
+            RetentionClock.Reading now =
+                    new RetentionClock.Reading(
+                            Ordinals.toMicros(context.time().clock().wall()), 0, 0);
+            // The limits in metadata come back into force without a rule that has overridden them.
+            boolean freesMetadata =
+                    before.find(like)
+                                    .or(() -> before.enclosing(like))
+                                    .filter(RuleSet::overridesMetadata)
+                                    .isPresent()
+                            && !after.find(like).filter(RuleSet::overridesMetadata).isPresent();
             result.setPreview(
                     new Preview(
-                                    events,
-                                    limits.toBuilder().setPrefix(like.getPrefix()).build(),
-                                    after.followers(like),
+                                    new ClusterStore(context, reads, events, store, _ -> {}),
+                                    after,
+                                    now,
                                     previewEnd)
-                            .count());
+                            .count(
+                                    events,
+                                    like,
+                                    event ->
+                                            !freesMetadata
+                                                    && limits.getMaxCount() == 0
+                                                    && !now.isExpired(
+                                                            event.commitMicros(),
+                                                            limits.getMaxAgeSeconds())));
             if (!caller.streamPrefixes().isEmpty()) {
                 result.getPreviewBuilder().clearGroups();
             }
@@ -205,10 +215,13 @@ public final class RetentionService {
                                 ? caller.canSee(rule.getPrefix())
                                 : RuleSet.covers(rule, stream);
         return calls.run(() -> {
-            List<RetentionRuleStatus> all = store.read().all();
+            ReadSnapshot snapshot = new ReadSnapshot(reads);
+            RuleStore.Stored stored = store.read(snapshot);
+            List<RetentionRuleStatus> all = store.withProgress(stored.rules(), snapshot).all();
             return ListRetentionRulesResponse.newBuilder()
                     .addAllRules(
                             all.stream().filter(each -> isListed.test(each.getRule())).toList())
+                    .addAllDoubts(loop.doubtsAbout(stored))
                     .setFree(RuleSet.RULES_MAX - all.size())
                     .build();
         });

@@ -3,8 +3,13 @@ package io.ridgeline.runtime.retention;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.RetentionRule;
 import io.ridgeline.api.v1.RetentionRuleStatus;
+import io.ridgeline.engine.retention.Enforcer;
+import io.ridgeline.engine.retention.RetentionLimits;
+import io.ridgeline.engine.retention.Rule;
+import io.ridgeline.engine.retention.Rules;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.spi.event.StreamKey;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -12,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,7 +27,7 @@ record RuleSet(List<RetentionRuleStatus> all) {
     static final int RULES_MAX = 1_000;
 
     private static final int PREFIX_BYTES_MAX = 512;
-    private static final long AGE_SECONDS_MAX = TimeUnit.DAYS.toSeconds(36_500);
+    static final long AGE_SECONDS_MAX = TimeUnit.DAYS.toSeconds(36_500);
     private static final Comparator<RetentionRule> ORDER =
             Comparator.comparing(RetentionRule::getPrefix)
                     .thenComparing(RetentionRule::getWholeName);
@@ -73,11 +77,46 @@ record RuleSet(List<RetentionRuleStatus> all) {
                 && ORDER.compare(outer, inner) != 0;
     }
 
-    /// {@return the test for the streams that follow a rule}
-    Predicate<String> followers(RetentionRule rule) {
-        List<RetentionRule> longer = rules().filter(each -> includes(rule, each)).toList();
-        return stream ->
-                covers(rule, stream) && longer.stream().noneMatch(each -> covers(each, stream));
+    static boolean overridesMetadata(RetentionRule rule) {
+        return forEngine(withoutProgress(rule)).overridesMetadata();
+    }
+
+    Rules forEngine() {
+        return new Rules(all.stream().map(RuleSet::forEngine).toList());
+    }
+
+    private static Rule forEngine(RetentionRuleStatus status) {
+        RetentionRule rule = status.getRule();
+        return new Rule(
+                status.getId(),
+                rule.getPrefix(),
+                rule.getWholeName(),
+                new RetentionLimits(rule.getMaxAgeSeconds(), rule.getMaxCount()),
+                rule.getIgnoreGroups(),
+                rule.getFromMetadata() && rule.getWholeName());
+    }
+
+    /// {@return these rules with one that stands for the metadata of a stream, or without it if
+    /// there are no limits} An operator's rule stays.
+    RuleSet withMetadata(StreamKey stream, RetentionLimits limits) {
+        RetentionRule rule =
+                RetentionRule.newBuilder()
+                        .setPrefix(stream.stream())
+                        .setWholeName(true)
+                        .setFromMetadata(true)
+                        .setMaxAgeSeconds(limits.maxAgeSeconds())
+                        .setMaxCount(limits.maxCount())
+                        .build();
+        if (!stream.partitionKey().equals(stream.stream())
+                || find(rule).filter(present -> !present.getFromMetadata()).isPresent()) {
+            return this;
+        }
+        return limits.keepsAll() ? without(rule) : with(rule);
+    }
+
+    /// {@return the same rules, which look at all their events again}
+    RuleSet restarted() {
+        return new RuleSet(rules().map(RuleSet::withoutProgress).toList());
     }
 
     private Stream<RetentionRule> rules() {
@@ -145,23 +184,29 @@ record RuleSet(List<RetentionRuleStatus> all) {
                 .build();
     }
 
-    /// {@return these rules, each with the further one of its own progress and that of another set}
-    RuleSet withProgressOf(RuleSet other) {
-        Map<Long, RetentionRuleStatus> byId =
-                other.all.stream()
-                        .collect(Collectors.toMap(RetentionRuleStatus::getId, each -> each));
+    /// {@return the progress by the ids of the rules}
+    Map<Long, Enforcer.Progress> progress() {
+        return all.stream()
+                .collect(
+                        Collectors.toMap(
+                                RetentionRuleStatus::getId,
+                                each ->
+                                        new Enforcer.Progress(
+                                                each.getAgeOrdinal(), each.getCountOrdinal())));
+    }
+
+    /// {@return these rules with the progress that is known for their ids}
+    RuleSet withProgress(Map<Long, Enforcer.Progress> byId) {
         return new RuleSet(
                 all.stream()
                         .map(each -> {
-                            RetentionRuleStatus theirs = byId.getOrDefault(each.getId(), each);
-                            return each.toBuilder()
-                                    .setAgeOrdinal(
-                                            Math.max(each.getAgeOrdinal(), theirs.getAgeOrdinal()))
-                                    .setCountOrdinal(
-                                            Math.max(
-                                                    each.getCountOrdinal(),
-                                                    theirs.getCountOrdinal()))
-                                    .build();
+                            Enforcer.Progress known = byId.get(each.getId());
+                            return known == null
+                                    ? each
+                                    : each.toBuilder()
+                                            .setAgeOrdinal(known.age())
+                                            .setCountOrdinal(known.count())
+                                            .build();
                         })
                         .toList());
     }

@@ -6,6 +6,7 @@ import io.ridgeline.api.v1.Compatibility;
 import io.ridgeline.api.v1.CompatibilityRule;
 import io.ridgeline.api.v1.Schema;
 import io.ridgeline.runtime.read.InternalEvent;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,9 @@ final class RegistryState {
 
     /// The type of the events whose data is a [CompatibilityRule].
     static final String RULE_EVENT = "$compatibility";
+
+    /// The type of the empty events with which an operator accepts a loss.
+    static final String ACCEPTED_EVENT = "$accepted";
 
     static final RegistryState EMPTY = new RegistryState();
 
@@ -66,6 +70,9 @@ final class RegistryState {
                         Stream.concat(
                                         of(schema.getType()).stream(),
                                         Stream.of(new RegisteredSchema(schema)))
+                                .sorted(
+                                        Comparator.comparingInt(
+                                                each -> each.stored().getSchemaId()))
                                 .toList());
             } else if (event.type().equals(RULE_EVENT)) {
                 CompatibilityRule rule = CompatibilityRule.parseFrom(event.data());

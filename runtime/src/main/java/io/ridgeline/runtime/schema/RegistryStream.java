@@ -2,17 +2,17 @@ package io.ridgeline.runtime.schema;
 
 import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.engine.request.Expectation;
-import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.runtime.access.InternalStreams;
-import io.ridgeline.runtime.append.InternalAppend;
 import io.ridgeline.runtime.cluster.PeerMessageType;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.context.PeerRequests;
 import io.ridgeline.runtime.read.InternalStreamReader;
 import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.read.ReadSnapshot;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.register.Register;
+import io.ridgeline.runtime.register.Stamp;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.codec.ByteReader;
@@ -32,7 +32,7 @@ final class RegistryStream {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration ANSWER_TIMEOUT = Duration.ofMillis(1_500);
 
-    private final NodeContext context;
+    private final Register register;
     private final NodeId self;
     private final ReadService reads;
     private final PeerRequests<RegistryPage> requests;
@@ -41,7 +41,14 @@ final class RegistryStream {
     private volatile NodeId lastSource;
 
     RegistryStream(NodeContext context, ReadService reads) {
-        this.context = context;
+        register =
+                new Register(
+                        context,
+                        KEY,
+                        "application/x-protobuf",
+                        Refusal.of(
+                                ErrorCode.INDETERMINATE,
+                                "it is unknown whether the schema registry was changed; repeat the request"));
         this.self = context.self();
         this.reads = reads;
         lastSource = self;
@@ -54,13 +61,20 @@ final class RegistryStream {
                         (_, in) -> RegistryPage.decode(in));
     }
 
-    private Partition partition() {
-        return context.partitions().ofKey(KEY.partitionKey());
+    /// {@return its end, with every change that was acknowledged before}
+    Register.Head head() {
+        return register.head(new ReadSnapshot(reads).of(KEY));
+    }
+
+    /// {@return whether this node coordinates the stream, and knows that it is damaged}
+    boolean isDamagedHere() {
+        return self.equals(register.partition().coordinator())
+                && register.head(InternalStreamReader.local(reads, KEY)).isDamaged();
     }
 
     /// @throws RefusedException if no replica answers
     RegistryPage read(RegistryPage.Request request) {
-        Partition partition = partition();
+        Partition partition = register.partition();
         List<NodeId> sources = new ArrayList<>(partition.replicas());
         NodeId preferred = partition.servesReads() ? self : lastSource;
         if (sources.remove(preferred) || partition.servesReads()) {
@@ -117,21 +131,8 @@ final class RegistryStream {
     ///
     /// @return false if another event has that version
     /// @throws RefusedException if it fails, or if its outcome is unknown
-    boolean append(long version, String type, ByteString data) {
-        Expectation expected =
-                version == 0
-                        ? new Expectation.NoStream()
-                        : new Expectation.ExactVersion(version - 1);
-        return InternalAppend.append(
-                context,
-                partition(),
-                new StreamCondition(KEY, expected),
-                type,
-                "application/x-protobuf",
-                data.asReadOnlyByteBuffer(),
-                Refusal.of(
-                        ErrorCode.INDETERMINATE,
-                        "it is unknown whether the schema registry was changed; repeat the request"));
+    boolean append(long version, String type, ByteString data, Stamp stamp) {
+        return register.append(version, type, data.asReadOnlyByteBuffer(), stamp);
     }
 
     private static RefusedException notReady(String reason) {

@@ -8,11 +8,13 @@ import io.ridgeline.api.v1.ListSchemasRequest;
 import io.ridgeline.api.v1.ListSchemasResponse;
 import io.ridgeline.api.v1.RegisterSchemaRequest;
 import io.ridgeline.api.v1.RegisterSchemaResponse;
+import io.ridgeline.api.v1.ResumeSchemasResponse;
 import io.ridgeline.api.v1.Schema;
 import io.ridgeline.api.v1.SetCompatibilityRequest;
 import io.ridgeline.api.v1.SetCompatibilityResponse;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.register.Register;
 import io.ridgeline.spi.schema.InvalidSchemaException;
 import io.ridgeline.spi.schema.ParsedSchema;
 import io.ridgeline.spi.schema.SchemaFormat;
@@ -54,10 +56,19 @@ public record SchemaCommands(RegistryCache cache, RegistryStream stream, SchemaF
                         .setDuplicate(true)
                         .build();
             }
+            if (id == 0 && stream.head().isDamaged()) {
+                throw RefusedException.of(
+                        ErrorCode.COMMAND_REFUSED,
+                        "the schema registry may have lost a schema, whose id must not go to another one; name the id, or check 'ridgeline schema list' and run 'ridgeline schema resume'");
+            }
             // Later attempts insist on the same id, so that one of two concurrent schemas fails.
             id = id == 0 ? state.lastId(type) + 1 : id;
-            requireNext(type, id, state.lastId(type));
-            requireCompatible(unnumbered, parsed, compatibility, state.of(type));
+            boolean replacesLostOne =
+                    id > 0 && id < state.lastId(type) && state.find(type, id) == null;
+            if (!replacesLostOne) {
+                requireNext(type, id, state.lastId(type));
+                requireCompatible(unnumbered, parsed, compatibility, state.of(type));
+            }
             ByteString data = unnumbered.toBuilder().setSchemaId(id).build().toByteString();
             requireRoom(state, data);
             if (request.getDryRun() || append(state, RegistryState.SCHEMA_EVENT, data)) {
@@ -261,11 +272,30 @@ public record SchemaCommands(RegistryCache cache, RegistryStream stream, SchemaF
 
     /// Waits until this node knows the change, so that it applies to the caller's next append.
     private boolean append(RegistryState after, String eventType, ByteString data) {
-        boolean isAppended = stream.append(after.nextVersion(), eventType, data);
+        Register.Head head = stream.head();
+        boolean isAppended =
+                newest().nextVersion() == after.nextVersion()
+                        && stream.append(head.nextVersion(), eventType, data, head.next());
         if (isAppended) {
             RegistryState _ = cache.refresh().exceptionally(_ -> after).join();
         }
         return isAppended;
+    }
+
+    /// Accepts a damaged registry as it is.
+    public ResumeSchemasResponse resume() {
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            Register.Head head = stream.head();
+            if (!head.isDamaged()
+                    || stream.append(
+                            head.nextVersion(),
+                            RegistryState.ACCEPTED_EVENT,
+                            ByteString.EMPTY,
+                            head.next().withDamage(false))) {
+                return ResumeSchemasResponse.newBuilder().setChanged(head.isDamaged()).build();
+            }
+        }
+        throw contended();
     }
 
     /// {@return schemas and rules}

@@ -4,6 +4,7 @@ import io.ridgeline.api.v1.ListSchemasRequest;
 import io.ridgeline.api.v1.ListSchemasResponse;
 import io.ridgeline.api.v1.RegisterSchemaRequest;
 import io.ridgeline.api.v1.RegisterSchemaResponse;
+import io.ridgeline.api.v1.ResumeSchemasResponse;
 import io.ridgeline.api.v1.SetCompatibilityRequest;
 import io.ridgeline.api.v1.SetCompatibilityResponse;
 import io.ridgeline.runtime.access.CallAccess;
@@ -18,6 +19,7 @@ import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.schema.SchemaFormat;
 import io.ridgeline.spi.schema.SchemaFormatProvider;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,6 +31,8 @@ public final class SchemaRegistry {
     /// The schemas of a type apply to its events in all streams.
     private static final String CHANGE = "change schemas";
 
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
+
     private final BlockingCalls changes = new BlockingCalls("changes of schemas", 4);
     private final BlockingCalls listings = new BlockingCalls("listings of schemas", 32);
     private final SchemaValidator.Mode mode;
@@ -37,6 +41,7 @@ public final class SchemaRegistry {
     private final RegistryCache cache;
     private final SchemaValidator validator;
 
+    private volatile boolean isDamaged;
     private volatile SchemaFormats formats = new SchemaFormats(Map.of());
 
     /// @param validation `off`, `warn` or `enforce`
@@ -67,9 +72,33 @@ public final class SchemaRegistry {
 
     /// Keeps the copy of the registry up to date, once the node has opened its partitions.
     public void start() {
+        context.threads()
+                .timer("schema-check")
+                .repeat(CHECK_INTERVAL, CHECK_INTERVAL, this::checkForDamage);
         if (mode != SchemaValidator.Mode.OFF) {
             cache.startPolling();
         }
+    }
+
+    private void checkForDamage() {
+        try {
+            isDamaged = stream.isDamagedHere();
+        } catch (RefusedException _) {
+            // An unreadable partition has a finding of its own.
+            isDamaged = false;
+        }
+    }
+
+    /// {@return whether the registry may have lost a record} Only the node that coordinates it
+    /// tells.
+    public boolean isDamaged() {
+        return isDamaged;
+    }
+
+    /// Accepts a damaged registry as it is.
+    public CompletableFuture<ResumeSchemasResponse> resume(CallAccess caller) {
+        caller.requireOperatorOfAllStreams(CHANGE);
+        return changes.run(() -> commands().resume());
     }
 
     /// {@return the check of appends}

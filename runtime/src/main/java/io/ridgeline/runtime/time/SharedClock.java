@@ -7,6 +7,8 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.event.Ordinals;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,19 @@ public final class SharedClock implements NodeClock {
             layout = next;
             clock.setNode(next.numbers().getOrDefault(self, Ordinals.NODES_MAX - 1));
         }
+    }
+
+    /// {@return the number of nodes in the cluster; 0 until that is known}
+    public synchronized int nodes() {
+        return layout == null ? 0 : layout.nodes().size();
+    }
+
+    /// {@return the known wall clocks of the nodes, with this one's, in microseconds since 1970}
+    public synchronized List<Long> walls() {
+        List<Long> walls =
+                new ArrayList<>(layout == null ? List.of() : clock.wallsOf(layout.nodes()));
+        walls.add(clock.ownWallMicros());
+        return walls;
     }
 
     @Override

@@ -25,6 +25,13 @@ class RuleSetTest {
         return RetentionRule.newBuilder().setPrefix(prefix).setMaxCount(1).build();
     }
 
+    private boolean follows(String stream, RetentionRule rule) {
+        var found = rules.forEngine().of(stream);
+        return found != null
+                && found.prefix().equals(rule.getPrefix())
+                && found.isWholeName() == rule.getWholeName();
+    }
+
     private static RuleSet advanced(RuleSet rules) {
         return new RuleSet(
                 rules.all().stream()
@@ -37,7 +44,9 @@ class RuleSetTest {
         assertThat(
                         Stream.of(ALL, ORDERS, FIRST, ONE)
                                 .map(rule ->
-                                        STREAMS.stream().filter(rules.followers(rule)).toList()))
+                                        STREAMS.stream()
+                                                .filter(stream -> follows(stream, rule))
+                                                .toList()))
                 .containsExactly(
                         List.of("cart"),
                         List.of("order-2"),
@@ -47,7 +56,7 @@ class RuleSetTest {
 
     @Test
     void onlyTheHeirOfARemovedRuleBeginsAnewAndStaleProgressCannotUndoThat() {
-        RuleSet after = advanced(rules).without(FIRST).withProgressOf(advanced(rules));
+        RuleSet after = advanced(rules).without(FIRST).withProgress(advanced(rules).progress());
 
         assertThat(after.all())
                 .map(each -> each.getRule().getPrefix() + "@" + each.getCountOrdinal())

@@ -226,6 +226,16 @@ public final class Group {
         revise();
     }
 
+    /// Pauses the group before its leader has begun. The stored members may not be the present
+    /// ones, so they must join again.
+    void pauseAfterLoss() {
+        pauseReason =
+                "its stored state may be incomplete after damage; check its position and its parked streams";
+        revision = nextRevision();
+        members.clear();
+        ranges.forEach(HashRange::free);
+    }
+
     public void resume() {
         pauseReason = "";
         revise();

@@ -66,6 +66,7 @@ public final class GroupLeader {
     private final List<Refused> refusals = new ArrayList<>();
 
     private boolean hasBegun;
+    private boolean hasLostRecords;
     private boolean wantsConfirmation;
     private boolean hasWrittenInTurn;
     private long writeBeganNanos;
@@ -83,6 +84,22 @@ public final class GroupLeader {
         this.term = term;
         this.host = host;
         log.load(events, nextVersion, context);
+    }
+
+    /// Pauses all groups, because a reset, a pause or a parked stream may be missing from the
+    /// loaded state (G11). Call it before the first turn, which then stores a snapshot.
+    public void onRecordsLost() {
+        hasLostRecords = true;
+        log.beginSnapshot();
+        for (Group group : groups.values()) {
+            group.pauseAfterLoss();
+            log.onRevised(group.name());
+        }
+    }
+
+    /// {@return whether writes remain until the damaged state is replaced}
+    public boolean isOverwriting() {
+        return hasLostRecords && log.hasRevisions();
     }
 
     /// {@return the groups by name}
@@ -247,6 +264,7 @@ public final class GroupLeader {
             unanswered.forEach(this::renew);
         }
         refusals.clear();
+        hasLostRecords = false;
         unanswered.clear();
         wantsConfirmation = false;
         hasWrittenInTurn = false;

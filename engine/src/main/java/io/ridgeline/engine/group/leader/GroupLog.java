@@ -97,12 +97,16 @@ public final class GroupLog {
         return !progressed.isEmpty() || !uncopied.isEmpty();
     }
 
+    void beginSnapshot() {
+        snapshotVersion = nextVersion;
+        snapshotBytes = 0;
+        uncopied.addAll(groups.keySet());
+    }
+
     /// {@return the next event} It counts as stored: a leader whose write fails is discarded.
     ByteBuffer next() {
         if (snapshotVersion < 0 && bytesSinceSnapshot > CHANGES_BYTES + 2 * snapshotBytes) {
-            snapshotVersion = nextVersion;
-            snapshotBytes = 0;
-            uncopied.addAll(groups.keySet());
+            beginSnapshot();
         }
         ByteWriter records = new ByteWriter(256);
         for (NavigableSet<String> names : List.of(revised, progressed, uncopied)) {

@@ -90,8 +90,17 @@ public final class GroupSelection {
 
     /// {@return the definition of a stored group, with its present labels}
     public static GroupDefinition definitionOf(GroupSettings settings) {
+        return parse(settings.selection());
+    }
+
+    /// {@return the selection with an encoded definition, as a group stores it}
+    public static GroupSelection decode(ByteBuffer definition) {
+        return new GroupSelection(parse(definition));
+    }
+
+    private static GroupDefinition parse(ByteBuffer definition) {
         try {
-            return GroupDefinition.parseFrom(settings.selection().duplicate());
+            return GroupDefinition.parseFrom(definition.duplicate());
         } catch (InvalidProtocolBufferException e) {
             throw new MalformedDataException("the definition of a group: " + e.getMessage());
         }
@@ -144,7 +153,8 @@ public final class GroupSelection {
         return definition.getFilter().getErasureNotices();
     }
 
-    boolean matches(Transaction transaction, Events event) {
+    /// {@return whether the group gets an event}
+    public boolean matches(Transaction transaction, Events event) {
         return (definition.getPartitionKey().isEmpty()
                         || definition.getPartitionKey().equals(transaction.partitionKey()))
                 && (definition.getStream().isEmpty()

@@ -3,24 +3,25 @@ package io.ridgeline.runtime.group.leader;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.group.leader.GroupLeader;
 import io.ridgeline.engine.group.leader.GroupLog;
-import io.ridgeline.engine.request.Expectation;
-import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.runtime.access.InternalStreams;
-import io.ridgeline.runtime.append.InternalAppend;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.InternalEvent;
 import io.ridgeline.runtime.read.InternalStreamReader;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.register.Register;
+import io.ridgeline.runtime.register.Stamp;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.storage.Direction;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jboss.logging.Logger;
 
 /// The stream `$groups`, for the node that coordinates it. Each event is a u64 time in milliseconds
@@ -35,7 +36,6 @@ final class GroupStream {
 
     private static final Logger LOG = Logger.getLogger(GroupStream.class);
 
-    private static final int PAGE_BYTES = 1 << 20;
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration TRIM_PAUSE_MAX = Duration.ofHours(1);
     static final Refusal UNKNOWN =
@@ -43,36 +43,44 @@ final class GroupStream {
                     ErrorCode.INDETERMINATE,
                     "it is unknown whether the group was changed; see 'ridgeline group show'");
 
-    private final NodeContext context;
+    private final Register register;
     private final ReadService reads;
     private final Duration history;
     private long trimAtNanos = System.nanoTime();
+    private Stamp stamp = Stamp.NONE;
+    private BooleanSupplier isOverwriting = () -> false;
 
     /// @param history the time for which events are kept that are not needed any more
     GroupStream(NodeContext context, ReadService reads, Duration history) {
-        this.context = context;
+        register = new Register(context, KEY, CONTENT_TYPE, UNKNOWN);
         this.reads = reads;
         this.history = history;
     }
 
     Partition partition() {
-        return context.partitions().ofKey(KEY.partitionKey());
+        return register.partition();
     }
 
-    /// {@return a new leader with the stored state}
+    /// {@return a new leader with the stored state} If some of that may be lost, all groups are
+    /// paused.
     GroupLeader load(GroupLeader.Host host) {
         InternalStreamReader reader = InternalStreamReader.linearizable(reads, KEY, READ_TIMEOUT);
-        long end = reader.nextVersion();
+        Register.Head head = register.head(reader);
+        long end = head.nextVersion();
+        long first = head.last() == null ? end : firstNeeded(reader, head.last().version());
         List<ByteBuffer> events = new ArrayList<>();
-        for (long next = end == 0 ? 0 : firstNeeded(reader, end - 1); next < end; ) {
-            List<InternalEvent> page = reader.read(next, PAGE_BYTES);
-            // An operator may have skipped a damaged one.
-            page.stream()
-                    .filter(event -> event.type().equals(TYPE))
-                    .forEach(event -> events.add(content(event)));
-            next = page.isEmpty() ? end : page.getLast().version() + 1;
+        reader.scan(
+                first,
+                Direction.FORWARD,
+                (_, _, event) ->
+                        !event.type().equals(TYPE) || events.add(content(InternalEvent.of(event))));
+        GroupLeader leader = new GroupLeader(new SecureRandom().nextLong() | 1, host, events, end);
+        stamp = head.next();
+        isOverwriting = leader::isOverwriting;
+        if (head.isDamaged() || events.size() < end - first) {
+            leader.onRecordsLost();
         }
-        return new GroupLeader(new SecureRandom().nextLong() | 1, host, events, end);
+        return leader;
     }
 
     private static long firstNeeded(InternalStreamReader reader, long version) {
@@ -106,19 +114,12 @@ final class GroupStream {
                     == write.version();
         }
 
-        Expectation expected =
-                write.version() == 0
-                        ? new Expectation.NoStream()
-                        : new Expectation.ExactVersion(write.version() - 1);
         boolean isAppended =
-                InternalAppend.append(
-                        context,
-                        partition(),
-                        new StreamCondition(KEY, expected),
+                register.append(
+                        write.version(),
                         TYPE,
-                        CONTENT_TYPE,
                         withTime(event),
-                        UNKNOWN);
+                        stamp.withDamage(isOverwriting.getAsBoolean()));
         // Only after an append, so that an idle cluster writes nothing (G10).
         if (isAppended && System.nanoTime() - trimAtNanos >= 0) {
             trim();
@@ -150,7 +151,7 @@ final class GroupStream {
             }
             long needed = firstNeeded(reader, old);
             if (needed > first) {
-                InternalAppend.trim(context, partition(), KEY, needed - 1, UNKNOWN);
+                register.trimBefore(needed);
             }
         } catch (RefusedException e) {
             LOG.infof(

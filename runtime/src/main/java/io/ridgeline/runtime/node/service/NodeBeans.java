@@ -22,6 +22,8 @@ import io.ridgeline.runtime.monitoring.NodeMetrics;
 import io.ridgeline.runtime.monitoring.NodeMonitor;
 import io.ridgeline.runtime.monitoring.SecurityChecks;
 import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.retention.RetentionService;
 import io.ridgeline.runtime.thread.Threads;
 import io.smallrye.config.SmallRyeConfig;
@@ -31,6 +33,7 @@ import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
+import java.util.Optional;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jboss.logging.Logger;
 
@@ -68,7 +71,13 @@ final class NodeBeans {
                         tls::certificates,
                         node.configuration().values().monitoring().stuckAfter());
         security.register(registry);
-        return new NodeMonitor(node.monitored(), metrics, security, retention, registry);
+        return new NodeMonitor(
+                node.monitored(),
+                metrics,
+                security,
+                retention.loop(),
+                node.features().schemas()::isDamaged,
+                registry);
     }
 
     @Produces
@@ -138,8 +147,13 @@ final class NodeBeans {
         return new RetentionService(
                 node.features().context(),
                 node.features().reads(),
+                node.features().appends(),
                 node.configuration().values().retention(),
-                () -> local.channel(Caller.NODE));
+                () -> local.channel(Caller.NODE),
+                () ->
+                        Optional.ofNullable(node.running())
+                                .orElseThrow(() -> new RefusedException(Refusal.starting()))
+                                .storage());
     }
 
     @Produces
@@ -170,7 +184,7 @@ final class NodeBeans {
         access.setDelegatedLogins(node::delegatedLogins);
         node.start();
         monitor.start();
-        retention.start();
+        retention.loop().start();
         erasures.start();
         // Uses another thread, since that of the transport may report the failure.
         node.onFailure(failure -> Threads.start("shutdown", () -> shutDown(node, failure)));

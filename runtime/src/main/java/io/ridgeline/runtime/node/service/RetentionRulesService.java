@@ -4,12 +4,16 @@ import static io.ridgeline.runtime.call.UnaryResponses.answer;
 
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
+import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.ListRetentionRulesRequest;
 import io.ridgeline.api.v1.ListRetentionRulesResponse;
 import io.ridgeline.api.v1.RemoveRetentionRuleRequest;
+import io.ridgeline.api.v1.ResumeRetentionRequest;
+import io.ridgeline.api.v1.ResumeRetentionResponse;
 import io.ridgeline.api.v1.RetentionChange;
 import io.ridgeline.api.v1.RetentionGrpc;
 import io.ridgeline.api.v1.SetRetentionRuleRequest;
+import io.ridgeline.api.v1.SetStreamMetadataRequest;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.access.audit.AuditLog;
 import io.ridgeline.runtime.retention.RetentionService;
@@ -44,5 +48,17 @@ public final class RetentionRulesService extends RetentionGrpc.RetentionImplBase
             ListRetentionRulesRequest request,
             StreamObserver<ListRetentionRulesResponse> observer) {
         answer(observer, () -> retention.list(request, CallAccess.current()));
+    }
+
+    @Override
+    public void resumeRetention(
+            ResumeRetentionRequest request, StreamObserver<ResumeRetentionResponse> observer) {
+        answer(audit.begin(request, observer), () -> retention.resume(CallAccess.current()));
+    }
+
+    @Override
+    public void setStreamMetadata(
+            SetStreamMetadataRequest request, StreamObserver<AppendResponse> observer) {
+        answer(observer, () -> retention.setMetadata(request, CallAccess.current()));
     }
 }

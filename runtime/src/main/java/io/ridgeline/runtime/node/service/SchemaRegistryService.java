@@ -8,6 +8,8 @@ import io.ridgeline.api.v1.ListSchemasRequest;
 import io.ridgeline.api.v1.ListSchemasResponse;
 import io.ridgeline.api.v1.RegisterSchemaRequest;
 import io.ridgeline.api.v1.RegisterSchemaResponse;
+import io.ridgeline.api.v1.ResumeSchemasRequest;
+import io.ridgeline.api.v1.ResumeSchemasResponse;
 import io.ridgeline.api.v1.SchemaRegistryGrpc;
 import io.ridgeline.api.v1.SetCompatibilityRequest;
 import io.ridgeline.api.v1.SetCompatibilityResponse;
@@ -48,5 +50,11 @@ public final class SchemaRegistryService extends SchemaRegistryGrpc.SchemaRegist
     public void listSchemas(
             ListSchemasRequest request, StreamObserver<ListSchemasResponse> observer) {
         answer(observer, () -> registry.list(request, CallAccess.current()));
+    }
+
+    @Override
+    public void resumeSchemas(
+            ResumeSchemasRequest request, StreamObserver<ResumeSchemasResponse> observer) {
+        answer(audit.begin(request, observer), () -> registry.resume(CallAccess.current()));
     }
 }

@@ -1,4 +1,4 @@
-package io.ridgeline.kurrentdb.write;
+package io.ridgeline.runtime.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,7 +8,7 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class StreamMetadataTest {
+class MetadataSettingsTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -21,7 +21,7 @@ class StreamMetadataTest {
                     {"$cacheControl": 10, "list": [{}, []]} | 0
                     """)
     void onlyKeysAtTheTopThatHaveAValueCount(String json, long truncateBefore) {
-        assertThat(StreamMetadata.settings(ByteString.copyFromUtf8(json)).truncateBefore())
+        assertThat(MetadataSettings.parse(ByteString.copyFromUtf8(json)).truncateBefore())
                 .isEqualTo(truncateBefore);
     }
 
@@ -44,7 +44,7 @@ class StreamMetadataTest {
                     """)
     void settingsThatWouldHaveNoEffectAreRefused(String json, String message) {
         assertThatThrownBy(() ->
-                        StreamMetadata.settings(ByteString.copyFromUtf8(json)).truncateBefore())
+                        MetadataSettings.parse(ByteString.copyFromUtf8(json)).truncateBefore())
                 .isInstanceOf(RefusedException.class)
                 .hasMessageContaining(message);
     }

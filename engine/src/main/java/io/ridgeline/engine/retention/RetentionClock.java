@@ -1,0 +1,103 @@
+package io.ridgeline.engine.retention;
+
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/// The time by which events age (K1). It follows the wall clocks of a majority, until these jump
+/// ahead. From then on it counts running time, until they are corrected or an operator confirms
+/// them. Not thread-safe.
+///
+/// All times are in microseconds.
+public final class RetentionClock {
+    /// Clocks agree if they differ by at most this much, and a larger step is a jump.
+    public static final long TOLERANCE_MICROS = 600_000_000L;
+
+    /// The longest downtime that a single node believes.
+    public static final long DOWNTIME_MICROS_MAX = 86_400_000_000L;
+
+    /// The state that outlasts a restart.
+    ///
+    /// @param wall the last agreed time, since 1970
+    /// @param lead the sum of the jumps in it
+    /// @param jumpedTo the agreed time right after the last jump
+    public record State(long wall, long lead, long jumpedTo) {}
+
+    /// One reading of the clock.
+    ///
+    /// @param wall the agreed time, since 1970
+    /// @param lead the sum of the jumps in it
+    /// @param sinceJump the running time since the last jump
+    public record Reading(long wall, long lead, long sinceJump) {
+        /// The reading while no majority agrees. Nothing expires.
+        public static final Reading UNKNOWN = new Reading(0, 0, 0);
+
+        /// {@return whether an event is certainly older than a limit, which is 0 for none}
+        public boolean isExpired(long commitMicros, long maxAgeSeconds) {
+            long age = maxAgeSeconds * 1_000_000;
+            // Once the node has run for the whole age, the length of the jump plays no part.
+            return maxAgeSeconds > 0 && commitMicros <= wall - age - (sinceJump >= age ? 0 : lead);
+        }
+    }
+
+    private @Nullable State state;
+    private boolean isRunning;
+    private long readAt;
+    private long jumpedAt;
+
+    /// @param saved the state of the last process; null if there is none
+    public RetentionClock(@Nullable State saved) {
+        state = saved;
+    }
+
+    /// {@return the state to save; null before the first agreement}
+    public @Nullable State state() {
+        return state;
+    }
+
+    /// Reads the clock. Call it every few seconds, so that the moment of a jump is known.
+    ///
+    /// @param walls the known wall clocks of the nodes, with this one's
+    /// @param nodes the size of the cluster
+    /// @param running a monotonic time
+    /// @param confirmed the agreed time at which an operator has last confirmed it; 0 if none has
+    public Reading read(List<Long> walls, int nodes, long running, long confirmed) {
+        OptionalLong agreed = agreed(walls, nodes / 2 + 1);
+        if (agreed.isEmpty()) {
+            return Reading.UNKNOWN;
+        }
+        long wall = agreed.getAsLong();
+        State before = state == null ? new State(wall, 0, 0) : state;
+        long jump = jump(wall - before.wall, running, nodes);
+        long lead = before.lead + jump;
+        long jumpedTo = jump != 0 ? wall : before.jumpedTo;
+        jumpedAt = jump != 0 || !isRunning ? running : jumpedAt;
+        boolean isConfirmed =
+                confirmed >= jumpedTo - (nodes > 1 ? TOLERANCE_MICROS : 0)
+                        && confirmed <= wall + TOLERANCE_MICROS;
+        state = new State(wall, isConfirmed || lead <= TOLERANCE_MICROS ? 0 : lead, jumpedTo);
+        isRunning = true;
+        readAt = running;
+        return new Reading(wall, state.lead, running - jumpedAt);
+    }
+
+    /// {@return the part of a step of the wall clock that is not known to have passed}
+    private long jump(long step, long running, int nodes) {
+        if (!isRunning) {
+            return step < 0 || (nodes == 1 && step > DOWNTIME_MICROS_MAX) ? step : 0;
+        }
+        long excess = step - (running - readAt);
+        return Math.abs(excess) > TOLERANCE_MICROS ? excess : 0;
+    }
+
+    /// {@return the latest time that a majority of similar clocks has reached}
+    private static OptionalLong agreed(List<Long> walls, int majority) {
+        List<Long> sorted = walls.stream().sorted().toList();
+        for (int first = sorted.size() - majority; first >= 0; first--) {
+            if (sorted.get(first + majority - 1) - sorted.get(first) <= TOLERANCE_MICROS) {
+                return OptionalLong.of(sorted.get(first));
+            }
+        }
+        return OptionalLong.empty();
+    }
+}

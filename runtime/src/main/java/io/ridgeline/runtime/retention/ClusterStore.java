@@ -1,0 +1,242 @@
+package io.ridgeline.runtime.retention;
+
+import io.ridgeline.api.v1.Filter;
+import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.Expectation;
+import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.engine.request.StreamCondition;
+import io.ridgeline.engine.retention.GroupHold;
+import io.ridgeline.engine.retention.MetadataLimits;
+import io.ridgeline.engine.retention.RetentionStore;
+import io.ridgeline.engine.retention.RetentionStore.Event;
+import io.ridgeline.engine.retention.RetentionStore.Inputs;
+import io.ridgeline.engine.retention.RetentionStore.PlannedTrim;
+import io.ridgeline.engine.retention.RetentionStore.StreamView;
+import io.ridgeline.runtime.append.AppendRefusals;
+import io.ridgeline.runtime.append.InternalAppend;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.group.feed.GroupSelection;
+import io.ridgeline.runtime.read.InternalStreamReader;
+import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.read.ReadSnapshot;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.event.Ordinals;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Trim;
+import io.ridgeline.spi.storage.Direction;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Connects the engine's retention to the cluster. For one thread; all methods block, and throw
+/// [RefusedException].
+final class ClusterStore implements RetentionStore {
+    private static final Filter METADATA =
+            Filter.newBuilder().addTypes(MetadataStreams.TYPE).build();
+
+    private final NodeContext context;
+    private final ReadService reads;
+    private final LocalEvents events;
+    private final RuleStore rules;
+    private final IntConsumer onTrimmed;
+    private long firstCommitMicros = Long.MAX_VALUE;
+
+    /// Every scan includes the events up to here; null until one needs it after a load.
+    private @Nullable Long lastOrdinal;
+
+    /// @param onTrimmed gets the size of each batch of trims, and may block to limit their rate
+    ClusterStore(
+            NodeContext context,
+            ReadService reads,
+            LocalEvents events,
+            RuleStore rules,
+            IntConsumer onTrimmed) {
+        this.context = context;
+        this.reads = reads;
+        this.events = events;
+        this.rules = rules;
+        this.onTrimmed = onTrimmed;
+    }
+
+    @Override
+    public Inputs load() {
+        lastOrdinal = null;
+        ReadSnapshot snapshot = new ReadSnapshot(reads);
+        Collection<Partition> all = snapshot.allPartitions();
+        RuleStore.Stored stored = rules.read(snapshot);
+        Map<String, GroupSelection> selections = new HashMap<>();
+        return new Inputs(
+                stored.rules().forEngine(),
+                !rules.pauseReasons(stored, all).isEmpty(),
+                GroupHolds.load(events),
+                stream -> new StoredStream(stream, snapshot, selections));
+    }
+
+    @Override
+    public long scan(String prefix, long after, Predicate<Event> reader) {
+        return readAfter(
+                LocalEvents.withPrefix(prefix),
+                after,
+                event -> reader.test(eventOf(event, LocalEvents.streamOf(event))));
+    }
+
+    @Override
+    public long scanEnforcedMetadata(long after, Predicate<Event> reader) {
+        return readAfter(
+                METADATA,
+                after,
+                event ->
+                        event.getTagsList().stream()
+                                        .noneMatch(tag ->
+                                                LimitTags.hasLimits(tag.getKey(), tag.getValue()))
+                                || reader.test(
+                                        eventOf(
+                                                event,
+                                                new StreamKey(
+                                                        LocalEvents.streamOf(event).partitionKey(),
+                                                        MetadataStreams.subjectOf(
+                                                                event.getStream())))));
+    }
+
+    private long readAfter(Filter filter, long after, Predicate<RecordedEvent> reader) {
+        long end = lastOrdinal == null ? events.lastOrdinal() : lastOrdinal;
+        lastOrdinal = end;
+        AtomicLong last = new AtomicLong(after);
+        boolean isComplete =
+                after >= end
+                        || events.readAfter(
+                                filter,
+                                after,
+                                () -> false,
+                                event -> {
+                                    last.set(event.getOrdinal());
+                                    return reader.test(event);
+                                });
+        return isComplete ? Math.max(end, last.get()) : last.get() - 1;
+    }
+
+    Event eventOf(RecordedEvent event, StreamKey stream) {
+        return new Event(
+                stream,
+                event.getVersion(),
+                event.getOrdinal(),
+                commitMicros(event.getOrdinal()),
+                event.getData().size() + event.getMetadata().size());
+    }
+
+    /// An event from before commit times counts from the first one. The time that its writer has
+    /// given proves nothing.
+    private long commitMicros(long ordinal) {
+        if (Ordinals.isTimed(ordinal)) {
+            return Ordinals.toMicros(ordinal);
+        }
+        if (firstCommitMicros == Long.MAX_VALUE) {
+            firstCommitMicros =
+                    events.firstCommitMicros()
+                            .orElseGet(() -> Ordinals.toMicros(context.time().clock().now()));
+        }
+        return firstCommitMicros;
+    }
+
+    @Override
+    public List<StreamKey> trim(List<PlannedTrim> trims) {
+        List<CompletableFuture<AppendResult>> results = trims.stream().map(this::submit).toList();
+        // No trim may still be under way when the next decisions are made.
+        results.forEach(CompletableFuture::join);
+        List<StreamKey> conflicts = new ArrayList<>();
+        for (int i = 0; i < trims.size(); i++) {
+            AppendResult result = results.get(i).join();
+            if (result instanceof AppendResult.VersionConflict) {
+                conflicts.add(trims.get(i).stream());
+            } else if (!(result instanceof AppendResult.Appended
+                    || result instanceof AppendResult.StreamDeleted)) {
+                throw new RefusedException(AppendRefusals.of(result, context.addresses()));
+            }
+        }
+        onTrimmed.accept(trims.size());
+        return conflicts;
+    }
+
+    private CompletableFuture<AppendResult> submit(PlannedTrim trim) {
+        return InternalAppend.submit(
+                context.partitions().ofKey(trim.stream().partitionKey()),
+                new Trim(trim.stream(), trim.lastVersion(), 0)
+                        .toTransaction(UUID.randomUUID(), context.time().clock().ownWallMicros()),
+                List.of(
+                        new StreamCondition(
+                                MetadataHistory.streamOf(trim.stream()),
+                                Expectation.nextVersion(trim.nextMetadataVersion()))));
+    }
+
+    private final class StoredStream implements StreamView {
+        private final StreamKey stream;
+        private final InternalStreamReader log;
+        private final MetadataHistory history;
+        private final Map<String, GroupSelection> selections;
+
+        /// @param selections a cache, by the names of the groups
+        StoredStream(
+                StreamKey stream, ReadSnapshot snapshot, Map<String, GroupSelection> selections) {
+            this.stream = stream;
+            this.selections = selections;
+            log = snapshot.of(stream);
+            InternalStreamReader metadata = snapshot.of(MetadataHistory.streamOf(stream));
+            history = new MetadataHistory(metadata, metadata.nextVersion());
+        }
+
+        @Override
+        public long firstVersion() {
+            return log.firstVersion();
+        }
+
+        @Override
+        public long nextVersion() {
+            return log.nextVersion();
+        }
+
+        @Override
+        public long nextMetadataVersion() {
+            return history.end();
+        }
+
+        @Override
+        public Iterator<MetadataLimits> metadata() {
+            return history.limits();
+        }
+
+        @Override
+        public void read(BiPredicate<Event, Predicate<GroupHold>> reader) {
+            log.scan(
+                    0,
+                    Direction.FORWARD,
+                    (partition, transaction, event) -> {
+                        long ordinal = Ordinals.of(partition.id(), transaction, event.place());
+                        return reader.test(
+                                new Event(
+                                        stream,
+                                        event.version(),
+                                        ordinal,
+                                        commitMicros(ordinal),
+                                        event.dataLength() + event.metadataLength()),
+                                hold -> selectionOf(hold).matches(transaction, event));
+                    });
+        }
+
+        private GroupSelection selectionOf(GroupHold hold) {
+            return selections.computeIfAbsent(
+                    hold.group(), _ -> GroupSelection.decode(hold.selection()));
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.ridgeline.runtime.retention;
+
+import io.ridgeline.engine.retention.RetentionLimits;
+import io.ridgeline.spi.event.Tag;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The tags that mark metadata as enforced. Clients cannot write tags that begin with `$`, so only
+/// [MetadataWriter] adds them.
+///
+/// The value is `SECONDS/COUNT` for limits, with 0 for none, and `tb` for a `$tb`.
+final class LimitTags {
+    static final String KEY = "$limits";
+    static final Tag TRUNCATES = new Tag(KEY, "tb");
+
+    private LimitTags() {}
+
+    static Tag of(RetentionLimits limits) {
+        return new Tag(KEY, limits.maxAgeSeconds() + "/" + limits.maxCount());
+    }
+
+    /// {@return whether a tag names limits}
+    static boolean hasLimits(String key, String value) {
+        return key.equals(KEY) && value.contains("/");
+    }
+
+    /// {@return the enforced limits; null if there are none}
+    static @Nullable RetentionLimits limitsIn(List<Tag> tags) {
+        for (Tag tag : tags) {
+            if (hasLimits(tag.key(), tag.value())) {
+                String[] numbers = tag.value().split("/", -1);
+                return new RetentionLimits(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]));
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,237 @@
+package io.ridgeline.runtime.retention;
+
+import com.google.protobuf.ByteString;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.engine.Protocol;
+import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.engine.retention.MetadataLimits;
+import io.ridgeline.engine.retention.RetentionLimits;
+import io.ridgeline.engine.retention.Rule;
+import io.ridgeline.engine.retention.Rules;
+import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.append.AppendRefusals;
+import io.ridgeline.runtime.append.InternalAppend;
+import io.ridgeline.runtime.append.message.ParsedAppend;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.InternalStreamReader;
+import io.ridgeline.runtime.read.ReadSnapshot;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.NewEvent;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Tag;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Carries out one `SetStreamMetadata`, for any front. It is the only way in which metadata can
+/// delete more than before (K2). Blocks, and throws [RefusedException].
+final class MetadataWriter {
+    private final NodeContext context;
+    private final RuleStore rules;
+    private final ReadSnapshot snapshot;
+    private final CallAccess caller;
+    private final Transaction transaction;
+    private final List<AppendCondition> conditions;
+    private final StreamKey stream;
+    private final List<NewEvent> events = new ArrayList<>();
+
+    /// @param append valid, and permitted for the caller as a plain append
+    MetadataWriter(
+            NodeContext context,
+            RuleStore rules,
+            ReadSnapshot snapshot,
+            CallAccess caller,
+            ParsedAppend append) {
+        this.context = context;
+        this.rules = rules;
+        this.snapshot = snapshot;
+        this.caller = caller;
+        transaction = Objects.requireNonNull(append.transaction());
+        conditions = append.conditions();
+        String name = transaction.streams().getFirst().stream();
+        if (transaction.streams().size() > 1 || !MetadataStreams.isMetadata(name)) {
+            throw RefusedException.invalid(
+                    "append.events",
+                    "must all belong to the metadata of one stream, such as \"$$order-1\"");
+        }
+        stream = new StreamKey(transaction.partitionKey(), MetadataStreams.subjectOf(name));
+        for (Events event = transaction.events(); event.next(); ) {
+            events.add(event.withTags(event.tags()));
+        }
+    }
+
+    /// @param changesOnly whether values that equal the previous ones keep their effect
+    AppendResult.Appended write(boolean changesOnly) {
+        MetadataSettings wanted =
+                events.stream()
+                        .map(event ->
+                                MetadataSettings.parse(
+                                        ByteString.copyFrom(event.data().duplicate())))
+                        .toList()
+                        .getLast();
+        InternalStreamReader metadata = snapshot.of(MetadataHistory.streamOf(stream));
+        // A repeat is decided like its first attempt, and must equal the stored event.
+        Optional<Events> stored = metadata.find(events.getLast().id());
+        long end = metadata.nextVersion();
+        MetadataHistory history =
+                new MetadataHistory(
+                        metadata,
+                        stored.map(event -> event.version() - events.size() + 1).orElse(end));
+        MetadataHistory.Version previous =
+                changesOnly
+                        ? history.newestFirst()
+                                .findFirst()
+                                .orElse(
+                                        new MetadataHistory.Version(
+                                                -1, MetadataSettings.NONE, List.of()))
+                        : null;
+        boolean trims = needsTrim(wanted.truncateBefore(), previous);
+        boolean isSuperseded = stored.filter(event -> event.version() < end - 1).isPresent();
+        RetentionLimits limits =
+                isSuperseded ? null : limitsToEnforce(wanted.limits(), previous, history);
+        // Nodes of the release before log version 7 would not see a tag, and apply a prefix's rule
+        // instead.
+        boolean usesRule = limits != null && !rules.isUpgraded(snapshot);
+        if (limits != null) {
+            prepareRules(limits, usesRule);
+        }
+        List<Tag> marks = new ArrayList<>();
+        if (limits != null && !usesRule) {
+            marks.add(LimitTags.of(limits));
+        }
+        if (trims) {
+            marks.add(LimitTags.TRUNCATES);
+        }
+        AppendResult.Appended appended =
+                submit(
+                        marked(
+                                stored.filter(Events::hasContent)
+                                        .map(MetadataWriter::marksOf)
+                                        .orElse(marks)),
+                        conditions);
+        try {
+            if (limits != null) {
+                rules.update(
+                        set -> set.withMetadata(stream, usesRule ? limits : RetentionLimits.NONE));
+            }
+            if (trims) {
+                submit(
+                        new Trim(stream, wanted.truncateBefore() - 1, 0)
+                                .toTransaction(
+                                        UUID.randomUUID(), context.time().clock().ownWallMicros()),
+                        List.of());
+            }
+        } catch (RefusedException e) {
+            throw RefusedException.of(
+                    ErrorCode.INDETERMINATE,
+                    "the metadata is stored, but may not be in force; repeat the request: "
+                            + e.getMessage());
+        }
+        return appended;
+    }
+
+    /// @param previous null if every value counts
+    private boolean needsTrim(long truncateBefore, MetadataHistory.@Nullable Version previous) {
+        boolean isCopied =
+                previous != null
+                        && previous.settings().truncateBefore() == truncateBefore
+                        && !previous.tags().contains(LimitTags.TRUNCATES);
+        InternalStreamReader subject = snapshot.of(stream);
+        if (isCopied || truncateBefore <= subject.firstVersion()) {
+            return false;
+        }
+        if (truncateBefore > subject.nextVersion()) {
+            throw RefusedException.invalid(
+                    "$tb",
+                    "is %d, but the next revision of stream \"%s\" is %d; Ridgeline truncates only events that exist, so append them first, or delete the stream"
+                            .formatted(truncateBefore, stream.stream(), subject.nextVersion()));
+        }
+        caller.requireTrimmer();
+        return true;
+    }
+
+    /// {@return the limits to put into force; null if a plain append will do}
+    private @Nullable RetentionLimits limitsToEnforce(
+            RetentionLimits declared,
+            MetadataHistory.@Nullable Version previous,
+            MetadataHistory history) {
+        if (previous != null && previous.settings().limits().equals(declared)) {
+            return null;
+        }
+        Rules all = rules.read(snapshot).rules().forEngine();
+        Rule rule = all.of(stream.stream());
+        RetentionLimits inForce =
+                MetadataLimits.inForce(history.limits(), all.fromMetadata().get(stream));
+        RetentionLimits wanted =
+                previous == null
+                        ? declared
+                        : MetadataLimits.ofEdit(previous.settings().limits(), declared, inForce);
+        boolean equalsRule = rule != null && rule.limits().equals(wanted);
+        if (rule != null && rule.isWholeName() && !wanted.keepsAll() && !equalsRule) {
+            throw RefusedException.of(
+                    ErrorCode.COMMAND_REFUSED,
+                    "stream \"%s\" has a rule of retention with other limits; see 'ridgeline retention list'"
+                            .formatted(stream.stream()));
+        }
+        boolean isPlainEnough =
+                inForce == null
+                        ? wanted.keepsAll() || equalsRule
+                        : !wanted.isTighterThan(inForce) && !caller.mayTrim();
+        if (isPlainEnough) {
+            return null;
+        }
+        caller.requireTrimmer();
+        return wanted;
+    }
+
+    /// Fails before the append if the rules would refuse the limits.
+    private void prepareRules(RetentionLimits limits, boolean usesRule) {
+        if (usesRule && !stream.partitionKey().equals(stream.stream())) {
+            throw new RefusedException(
+                    AppendRefusals.of(
+                            new AppendResult.UpgradeRequired(
+                                    rules.partition().id(), Protocol.SAFE_DELETION),
+                            context.addresses()));
+        } else if (usesRule) {
+            RuleSet _ = rules.read(snapshot).rules().withMetadata(stream, limits);
+        }
+        rules.create();
+    }
+
+    private static List<Tag> marksOf(Events stored) {
+        return stored.tags().stream().filter(tag -> tag.key().equals(LimitTags.KEY)).toList();
+    }
+
+    private Transaction marked(List<Tag> marks) {
+        List<NewEvent> all = new ArrayList<>();
+        for (Events event = transaction.events(); event.next(); ) {
+            List<Tag> added = event.place() == events.size() - 1 ? marks : List.of();
+            all.add(
+                    event.withTags(
+                            Stream.concat(event.tags().stream(), added.stream())
+                                    .sorted()
+                                    .toList()));
+        }
+        return Transaction.of(stream.partitionKey(), all);
+    }
+
+    private AppendResult.Appended submit(Transaction write, List<AppendCondition> required) {
+        AppendResult result =
+                InternalAppend.submit(
+                                context.partitions().ofKey(stream.partitionKey()), write, required)
+                        .join();
+        if (result instanceof AppendResult.Appended appended) {
+            return appended;
+        }
+        throw new RefusedException(AppendRefusals.of(result, context.addresses()));
+    }
+}
