@@ -48,6 +48,7 @@ import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
+import io.ridgeline.client.Expect;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.Position;
@@ -86,6 +87,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -465,6 +467,27 @@ class AccessMatrixIT {
                                 "$metadata",
                                 "{\"$tb\":1}"))
                 .isEqualTo(Status.Code.OK);
+    }
+
+    @Test
+    void aWriterCanLoosenTheLimitsOfAStreamButNotTightenThem() {
+        try (RidgelineClient writer = client(add("writer", false));
+                RidgelineClient trimmer = client(add("trimmer", false))) {
+            BiConsumer<RidgelineClient, Integer> limit =
+                    (client, count) ->
+                            client.retention()
+                                    .setMetadata(
+                                            "foreign-limited",
+                                            "",
+                                            "{\"$maxCount\":" + count + "}",
+                                            Expect.any());
+            assertThatThrownBy(() -> limit.accept(writer, 5))
+                    .isInstanceOf(AccessDeniedException.class);
+            limit.accept(trimmer, 5);
+            limit.accept(writer, 9);
+            assertThatThrownBy(() -> limit.accept(writer, 5))
+                    .isInstanceOf(AccessDeniedException.class);
+        }
     }
 
     @Test

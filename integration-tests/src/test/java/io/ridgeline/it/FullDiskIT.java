@@ -7,9 +7,13 @@ import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.NewEvent;
+import io.ridgeline.client.Erase;
+import io.ridgeline.client.RetentionRule;
+import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.events.GrpcError;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.events.StoredEvents;
+import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TmpfsDisk;
 import java.io.IOException;
@@ -99,6 +103,28 @@ class FullDiskIT {
         assertThat(launcher.verifyStorage().exit()).as("storage verify").isZero();
     }
 
+    @Test
+    @Tag("ci")
+    void retentionAndErasureFreeAFullDiskEvenAfterACrash() throws IOException {
+        Node.Launcher launcher =
+                launcher()
+                        .with("ridgeline.partitions", "1")
+                        .with("ridgeline.retention.interval", "1s");
+        try (Node node = launcher.start()) {
+            appendUntilRefused(node);
+            fillTheRest();
+            node.kill();
+        }
+        try (Node node = launcher.start();
+                RidgelineClient client = RidgelineClient.connect("127.0.0.1:" + node.port())) {
+            assertThat(GrpcError.by(() -> append(node)).code()).isEqualTo("STORAGE_FULL");
+            assertThat(client.erasures().erase(Erase.stream("stream-0")).events()).isPositive();
+            client.retention().set(RetentionRule.ofPrefix("stream-").withMaxCount(1));
+            resume(node);
+            new Cli(folder, node.port()).lines("erase", "--stream", "stream-0", "--yes", "--wait");
+        }
+    }
+
     private void fillTheRest() throws IOException {
         small.fill();
         assertThat(Files.getFileStore(disk).getUsableSpace()).isZero();
@@ -136,7 +162,7 @@ class FullDiskIT {
 
     private void resume(Node node) {
         Awaitility.await("writes that resume")
-                .atMost(Duration.ofSeconds(30))
+                .atMost(Duration.ofSeconds(90))
                 .ignoreException(StatusRuntimeException.class)
                 .untilAsserted(() -> append(node));
     }

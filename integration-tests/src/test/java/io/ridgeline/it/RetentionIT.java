@@ -3,10 +3,13 @@ package io.ridgeline.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Status;
 import io.kurrent.dbclient.KurrentDBClient;
 import io.kurrent.dbclient.KurrentDBConnectionString;
 import io.kurrent.dbclient.StreamMetadata;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
+import io.ridgeline.client.Expect;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.ParkedSelection;
@@ -17,10 +20,13 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamRange;
+import io.ridgeline.client.VersionConflictException;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
+import io.ridgeline.it.wire.Http;
+import io.ridgeline.it.wire.KurrentDbCalls;
 import io.ridgeline.storage.postgres.TestDatabase;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -220,6 +226,102 @@ class RetentionIT {
         until(() -> assertThat(cli().run("health").out()).doesNotContain("RETENTION_STALLED"));
     }
 
+    @Test
+    void aGroupHoldsBackOnlyWhatItSelects() {
+        client.group("idle").source(Source.stream("some-held")).create();
+        client.group("typed").streamPrefix("some-").type("Ordered").create();
+        append("some-held", 2);
+        client.append("some-mixed").event("Measured", "1").event("Ordered", "1").send();
+        append("some-mixed", 2);
+        append("some-free", 2);
+        client.retention().set(RetentionRule.ofPrefix("some-").withMaxCount(1));
+        try {
+            awaitRound();
+            assertThat(Stream.of("some-held", "some-mixed", "some-free").map(this::versions))
+                    .containsExactly(List.of(0L, 1L), List.of(1L, 2L, 3L), List.of(1L));
+        } finally {
+            client.groups().delete("idle", false);
+            client.groups().delete("typed", false);
+        }
+        awaitVersions("some-held", 1L);
+        awaitVersions("some-mixed", 3L);
+    }
+
+    private void setAsKurrentDb(String stream, String json) {
+        assertThat(
+                        KurrentDbCalls.append(
+                                cluster.node(3).channel(),
+                                "$$" + stream,
+                                "$metadata",
+                                json.replace('\'', '"')))
+                .isEqualTo(Status.Code.OK);
+    }
+
+    private void setOverHttp(String stream, String query, String json) {
+        assertThat(
+                        new Http(cluster.node(2).managementPort())
+                                .with(json)
+                                .put("/streams/" + stream + "/metadata" + query)
+                                .statusCode())
+                .isEqualTo(204);
+    }
+
+    @Test
+    void metadataDeletesOnlyWhatATrimmerHasAskedFor() {
+        Map<String, Integer> kept =
+                Map.of(
+                        "cart",
+                        1,
+                        "raised",
+                        3,
+                        "lowered",
+                        3,
+                        "inert",
+                        4,
+                        "planted",
+                        4,
+                        "exempt-1",
+                        4,
+                        "wiped",
+                        4);
+        client.retention().set(RetentionRule.ofPrefix("exempt-"));
+        Stream.of("cart", "raised", "exempt-1", "wiped")
+                .forEach(stream -> setAsKurrentDb(stream, "{'$maxCount':1}"));
+        setAsKurrentDb("lowered", "{'$maxCount':3}");
+        setOverHttp("raised", "", "{'$maxCount':3}");
+        setOverHttp("lowered", "", "{'$maxCount':1}");
+        setOverHttp("inert", "", "{'$maxCount':1}");
+        client.erasures().erase(Erase.stream("wiped"));
+        kept.keySet().forEach(stream -> append(stream, 4));
+        client.append("cart").partitionKey("other").event("T", "1").event("T", "2").send();
+        setOverHttp("planted", "", "{'$tb':2,'$maxCount':1}");
+        setAsKurrentDb("planted", "{'$tb':2,'$maxCount':1,'owner':'ann'}");
+
+        awaitRound();
+        assertThat(kept)
+                .allSatisfy(
+                        (stream, count) -> assertThat(versions(stream)).as(stream).hasSize(count));
+        assertThat(client.range("cart", "other")).isEqualTo(new StreamRange(0, 1));
+        assertThat(client.retention().list()).map(RetentionRule::prefix).doesNotContain("cart");
+    }
+
+    @Test
+    void everyFrontCanAskForLimits() {
+        append("asked", 4);
+        setOverHttp("asked", "?enforce=true", "{'$tb':1}");
+        assertThat(versions("asked")).containsExactly(1L, 2L, 3L);
+        assertThatThrownBy(
+                        () -> client.retention().setMetadata("asked", "", "{}", Expect.noStream()))
+                .isInstanceOf(VersionConflictException.class);
+        assertThat(
+                        client.retention()
+                                .setMetadata("asked", "", "{\"$maxCount\":2}", Expect.version(0)))
+                .isEqualTo(1);
+        awaitVersions("asked", 2L, 3L);
+        setAsKurrentDb("asked", "{'$maxAge':1}");
+        awaitVersions("asked");
+    }
+
     private Cli cli() {
         return new Cli(folder, cluster.node(2).port());
     }
@@ -255,7 +357,7 @@ class RetentionIT {
     }
 
     @Test
-    void theMetadataOfKurrentDbBecomesARule() {
+    void theMetadataOfKurrentDbLimitsItsStreamWithoutARule() {
         KurrentDBClient kurrent =
                 KurrentDBClient.create(
                         KurrentDBConnectionString.parseOrThrow(
@@ -319,6 +421,14 @@ class RetentionIT {
             new Cli(folder, restored.node(1).port()).json("restore", "backup", "--timeout", "60s");
             assertThat(copy.retention().list()).isEqualTo(client.retention().list());
             copy.append("moved-1").event("Measured", "1").send();
+            Cli onCopy = new Cli(folder, restored.node(1).port());
+            until(() ->
+                    assertThat(onCopy.run("health").out())
+                            .contains("RETENTION_PAUSED", "restored"));
+            assertThat(onCopy.run("retention", "list").err())
+                    .contains("ridgeline retention resume");
+            assertThat(copy.range("moved-1", "")).isEqualTo(new StreamRange(3, 4));
+            assertThat(onCopy.json("retention", "resume").get("changed").asBoolean()).isTrue();
             until(() -> assertThat(copy.range("moved-1", "")).isEqualTo(new StreamRange(4, 4)));
         }
     }

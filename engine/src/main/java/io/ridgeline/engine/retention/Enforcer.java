@@ -37,9 +37,6 @@ public final class Enforcer {
     private final Map<Long, RuleSweeps> sweeps = new LinkedHashMap<>();
     private final Sweep metadata = new Sweep(-1);
 
-    /// The streams whose metadata has changed between decision and trim.
-    private final Set<StreamKey> conflicts = new LinkedHashSet<>();
-
     private long passStreams;
     private long passEndedNanos;
 
@@ -116,9 +113,7 @@ public final class Enforcer {
         }
 
         private void sweepMetadata(long nowNanos) {
-            Set<StreamKey> streams = new LinkedHashSet<>(conflicts);
-            streams.addAll(rules.fromMetadata().keySet());
-            trim(streams, metadata);
+            trim(rules.fromMetadata().keySet(), metadata);
             if (!metadata.hasMore()) {
                 if (passStreams > 0
                         && nowNanos - passEndedNanos < passStreams * PASS_NANOS_PER_STREAM) {
@@ -202,18 +197,16 @@ public final class Enforcer {
                 }
                 if (plan.trim != null) {
                     batch.add(plan.trim);
-                } else if (plan.held == null) {
-                    conflicts.remove(stream);
                 }
                 if (batch.size() == batchStreams) {
-                    commit(batch);
+                    commit(batch, sweep);
                 }
             }
-            commit(batch);
+            commit(batch, sweep);
         }
 
         /// Checks the inputs again between the decisions and their trims (K5).
-        private void commit(List<PlannedTrim> batch) {
+        private void commit(List<PlannedTrim> batch, Sweep sweep) {
             if (batch.isEmpty()) {
                 return;
             }
@@ -224,7 +217,10 @@ public final class Enforcer {
                     throw new InputsChanged();
                 }
             }
-            conflicts.addAll(store.trim(List.copyOf(batch)));
+            List<StreamKey> conflicts = store.trim(List.copyOf(batch));
+            batch.stream()
+                    .filter(each -> conflicts.contains(each.stream()))
+                    .forEach(each -> sweep.onConflict(each.ordinal()));
             batch.clear();
         }
 

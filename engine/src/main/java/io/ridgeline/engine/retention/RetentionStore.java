@@ -49,7 +49,10 @@ public interface RetentionStore {
             Function<StreamKey, StreamView> streams) {}
 
     /// A trim that takes effect only if the stream's metadata is unchanged.
-    record PlannedTrim(StreamKey stream, long lastVersion, long nextMetadataVersion) {}
+    ///
+    /// @param ordinal that of the event with the last version
+    record PlannedTrim(
+            StreamKey stream, long lastVersion, long ordinal, long nextMetadataVersion) {}
 
     Inputs load();
 

@@ -18,6 +18,7 @@ final class Sweep {
 
     private final Map<Cause, HeldEvent> held = new LinkedHashMap<>();
     private long reached;
+    private long retryAfter = Long.MAX_VALUE;
     private boolean hasMore;
 
     Sweep(long after) {
@@ -38,7 +39,7 @@ final class Sweep {
     long progress() {
         return held.values().stream()
                 .mapToLong(each -> each.ordinal() - 1)
-                .reduce(reached, Math::min);
+                .reduce(Math.min(reached, retryAfter), Math::min);
     }
 
     Collection<HeldEvent> held() {
@@ -50,6 +51,11 @@ final class Sweep {
         hasMore = isCutShort;
     }
 
+    /// Notes that the trim up to an event must be decided again.
+    void onConflict(long ordinal) {
+        retryAfter = Math.min(retryAfter, ordinal - 1);
+    }
+
     void onHeld(HeldEvent event) {
         held.merge(
                 new Cause(event.group(), event.isParked() ? event.stream() : null),
@@ -59,6 +65,8 @@ final class Sweep {
 
     /// Goes back to the first event that has been released.
     void rewind(TrimPlanner planner) {
+        reached = Math.min(reached, retryAfter);
+        retryAfter = Long.MAX_VALUE;
         for (Iterator<HeldEvent> all = held.values().iterator(); all.hasNext(); ) {
             HeldEvent event = all.next();
             if (!event.equals(planner.plan(event.stream()).held)) {

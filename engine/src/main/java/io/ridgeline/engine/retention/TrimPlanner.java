@@ -44,7 +44,10 @@ public record TrimPlanner(Inputs inputs, RetentionClock.Reading time) {
                     if (held == null) {
                         plan.trim =
                                 new PlannedTrim(
-                                        stream, event.version(), view.nextMetadataVersion());
+                                        stream,
+                                        event.version(),
+                                        event.ordinal(),
+                                        view.nextMetadataVersion());
                     }
                     return held == null;
                 });

@@ -21,6 +21,7 @@ public final class Scenarios {
         all.addAll(SplitScenarios.all());
         all.addAll(OrderScenarios.all());
         all.addAll(GroupScenarios.all());
+        all.addAll(RetentionScenarios.all());
         all.addAll(RegressionScenarios.all());
         return all;
     }
