@@ -253,12 +253,14 @@ public final class Group {
     }
 
     /// Waits until the group has handled all events up to a write, also if its filter excludes that
-    /// write. Other parked streams do not count.
+    /// write. Other parked streams do not count, nor in a shared group those that are being
+    /// retried.
     ///
     /// @param write from [AppendResult#position]; [Position#START] for all events that were
     ///   acknowledged before this call
     /// @throws RidgelineException with [ErrorCode#GROUP_BLOCKED] at once if the stream of the write
-    ///   is parked, or the group is paused or stopped; with [ErrorCode#TIMEOUT] after the timeout
+    ///   is parked, or the group is paused or stopped; with [ErrorCode#TIMEOUT] after the timeout.
+    ///   Such an error concerns only the wait: the write stays stored
     public void await(Position write, Duration timeout) {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("the timeout " + timeout + " is not positive");

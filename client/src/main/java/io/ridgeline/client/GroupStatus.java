@@ -139,6 +139,11 @@ public final class GroupStatus {
         return Micros.toOptional(message.getCheckpointMicros());
     }
 
+    /// {@return the part of [#lagEvents] that waits in parked streams}
+    public long parkedEvents() {
+        return message.getParkedEvents();
+    }
+
     /// {@return the number of events that wait, if it is known} Above 1,000, it is an estimate.
     public OptionalLong lagEvents() {
         return message.getLagKnown()

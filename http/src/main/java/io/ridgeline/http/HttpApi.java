@@ -107,7 +107,9 @@ public final class HttpApi {
         routes.addAll(new ReadRoutes(places).routes());
         routes.add(new ListRoute(clients).route());
         routes.addAll(ErasureRoutes.routes());
-        routes.addAll(new GroupRoutes(memory.share(MemoryUse.GROUPS)).routes());
+        routes.addAll(
+                new GroupRoutes(node.features().context(), memory.share(MemoryUse.GROUPS))
+                        .routes());
         routes.add(new Route(HttpMethod.GET, "/v1/" + DOCUMENT, List.of(), HttpApi::sendDocument));
     }
 

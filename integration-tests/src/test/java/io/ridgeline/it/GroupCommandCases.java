@@ -330,4 +330,37 @@ abstract class GroupCommandCases {
         assertNothingHasFailed("both");
         assertThat(consume("both", 1)).containsExactly("both-1@0");
     }
+
+    @Test
+    void aResetTakesAnOrdinal() {
+        create("ordinal", "a", "b");
+        String first = json("read --stream ordinal-a").get("ordinal").asText();
+        good("group reset ordinal --yes --to " + first);
+        assertThat(consume("ordinal", 1)).containsExactly("ordinal-b@0");
+    }
+
+    @Test
+    void aProgramGetsTheUsersLocaleAndMayLeaveAChild() {
+        create("detached", "a");
+        Outcome outcome =
+                Command.ridgeline(
+                                folder,
+                                "group",
+                                "consume",
+                                "detached",
+                                "--count",
+                                "1",
+                                "--server",
+                                "127.0.0.1:" + port,
+                                "--",
+                                "sh",
+                                "-c",
+                                "sleep 300 & echo $LC_ALL $!; sleep 1")
+                        .with("LC_ALL", "POSIX")
+                        .run();
+        String[] words = outcome.out().strip().split(" ", -1);
+        assertThat(ProcessHandle.of(Long.parseLong(words[1])).map(ProcessHandle::destroy))
+                .contains(true);
+        assertThat(words[0]).isEqualTo("POSIX");
+    }
 }

@@ -3,11 +3,13 @@ package io.ridgeline.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.stub.BlockingClientCall;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.client.Appender;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Group;
 import io.ridgeline.client.GroupHandler;
@@ -27,6 +29,7 @@ import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.SegmentFiles;
 import io.ridgeline.it.process.TestEnvironment;
+import io.ridgeline.it.wire.Http;
 import io.ridgeline.spi.tck.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,6 +50,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -202,6 +207,7 @@ class GroupsIT {
             append("park-b");
             Position blocked = append("park-a");
             client.group("parking").await(append("park-c"), PATIENCE);
+            until(() -> client.groups().status("parking").parkedStreams() == 2);
             client.group("parking").await(early, PATIENCE);
 
             assertThat(seen).containsExactlyInAnyOrder("park-a@0", "park-c@0");
@@ -640,5 +646,124 @@ class GroupsIT {
 
     private static long storedTrims() throws IOException {
         return SegmentFiles.count(node.data(), "$trim/$groups");
+    }
+
+    private GroupMember failOn(String failing, Group group) {
+        return group.shared()
+                .listener(QUIET)
+                .start((event, delivery) -> {
+                    seen.add(name(event) + (delivery.isReplay() ? " again" : ""));
+                    if (event.stream().equals(failing)) {
+                        throw new IOException("no way");
+                    }
+                });
+    }
+
+    @Test
+    void aTransactionThatBeginsWithMetadataWakesItsGroup() {
+        try (GroupMember _ = record(client.group("waking").streamPrefix("wake-"))) {
+            for (int i = 0; i < 5; i++) {
+                String stream = "wake-" + i;
+                client.append("$$" + stream).partitionKey(stream).event("$metadata", "{}").stream(
+                                stream)
+                        .event("Happened", "{}")
+                        .send();
+                until(() -> seen.contains(stream + "@0"));
+            }
+        }
+    }
+
+    @Test
+    void aParkedStreamCountsInTheLagAndSpoilsNoReplayOfOthers() {
+        Stream.of("again-bad", "again-bad", "again-good").forEach(GroupsIT::append);
+        try (GroupMember _ =
+                failOn("again-bad", client.group("again").streamPrefix("again-").attempts(1))) {
+            until(() ->
+                    seen.size() == 2
+                            && client.groups().status("again").parkedStreams() == 1
+                            && client.groups()
+                                    .status("again")
+                                    .lagEvents()
+                                    .equals(OptionalLong.of(2)));
+        }
+        seen.clear();
+        client.groups().reset("again", GroupStart.START, false);
+        try (GroupMember _ = failOn("", client.group("again").streamPrefix("again-"))) {
+            awaitAll("again");
+        }
+        assertThat(seen)
+                .containsExactlyInAnyOrder("again-bad@0", "again-bad@1", "again-good@0 again");
+    }
+
+    @Test
+    void waitingSeesEveryStreamOfATransaction() {
+        // With five keys, at least two share a partition.
+        List<String> streams = IntStream.range(0, 5).mapToObj(i -> "across-" + i).toList();
+        String events =
+                streams.stream()
+                        .map(stream -> "{'stream':'" + stream + "','type':'T'}")
+                        .collect(Collectors.joining(","));
+        Position write =
+                Position.parse(
+                        new Http(node.managementPort())
+                                .append("/transactions", "{'events':[" + events + "]}")
+                                .get("position")
+                                .asText());
+        for (String stream : streams) {
+            try (GroupMember _ =
+                    failOn(stream, client.group(stream).streamPrefix("across-").attempts(1))) {
+                assertFails(
+                        ErrorCode.GROUP_BLOCKED,
+                        stream,
+                        () -> client.group(stream).await(write, PATIENCE));
+            }
+        }
+    }
+
+    @Test
+    void aStreamThatIsRetriedDelaysOnlyItsOwnWritersAndEndsWithAnErasure() {
+        try (GroupMember _ =
+                failOn(
+                        "retry-bad",
+                        client.group("retrying").streamPrefix("retry-").attempts(1_000))) {
+            Position failing = append("retry-bad");
+            client.group("retrying").await(append("retry-good"), PATIENCE);
+            client.group("retrying").await(append("unselected"), PATIENCE);
+            assertThat(seen).contains("retry-good@0");
+            assertFails(
+                    ErrorCode.TIMEOUT,
+                    "the write is stored",
+                    () -> client.group("retrying").await(failing, Duration.ofMillis(200)));
+
+            client.erasures().erase(Erase.stream("retry-bad"));
+            client.group("retrying").await(failing, PATIENCE);
+        }
+    }
+
+    @Test
+    void anHttpMemberThatTimesOutGetsFewerEventsUntilOneIsParked() {
+        Http http = new Http(node.managementPort());
+        http.append("/streams/slow-http", "{'type':'T'}\n".repeat(50));
+        client.group("slow-http").streamPrefix("slow-http").attempts(2).create();
+        List<String> batches = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            until(() -> client.groups().status("slow-http").members().isEmpty());
+            String member =
+                    Http.json(
+                                    http.with("{'timeoutSeconds':2}")
+                                            .post("/groups/slow-http/members"),
+                                    201)
+                            .get("member")
+                            .asText();
+            JsonNode batch =
+                    Http.json(
+                            http.given().post("/groups/slow-http/members/" + member + "/fetch"),
+                            200);
+            batches.add(batch.get("events").size() + " in attempt " + batch.get("attempt"));
+        }
+        assertThat(batches)
+                .containsExactly(
+                        "50 in attempt 1", "10 in attempt 1", "1 in attempt 1", "1 in attempt 2");
+        until(() -> client.groups().status("slow-http").parkedStreams() == 1);
     }
 }

@@ -35,7 +35,7 @@ class HttpClusterIT {
             List<Http> nodes =
                     cluster.nodes().stream().map(node -> new Http(node.managementPort())).toList();
             readsAtOtherNodesSeeEachWrite(nodes);
-            aMemberBelongsToItsNode(nodes);
+            anyNodeServesAMember(nodes);
             aReadThatFailsMidwayIsBrokenOff(cluster, nodes.getFirst());
         }
     }
@@ -88,18 +88,29 @@ class HttpClusterIT {
         }
     }
 
-    private static void aMemberBelongsToItsNode(List<Http> nodes) {
+    private static void anyNodeServesAMember(List<Http> nodes) {
         json(nodes.get(0).given().put("/groups/mail"), 200);
-        String fetch =
+        String member =
                 "/groups/mail/members/"
                         + json(nodes.get(1).given().post("/groups/mail/members"), 201)
                                 .get("member")
-                                .asText()
-                        + "/fetch?waitSeconds=60";
-
-        assertThat(problem(nodes.get(2).given().post(fetch), 409, "ASSIGNMENT_LOST"))
-                .contains("one node");
-        assertThat(Http.types(json(nodes.get(1).given().post(fetch), 200))).startsWith("key-0");
+                                .asText();
+        JsonNode batch = json(nodes.get(2).given().post(member + "/fetch?waitSeconds=60"), 200);
+        assertThat(Http.types(batch)).startsWith("key-0");
+        assertThat(
+                        problem(
+                                nodes.get(0).with("{'batch':99}").post(member + "/ack"),
+                                409,
+                                "COMMAND_REFUSED"))
+                .contains("batch 99");
+        assertThat(
+                        nodes.get(0)
+                                .with("{'batch':" + batch.get("batch") + "}")
+                                .post(member + "/ack")
+                                .statusCode())
+                .isEqualTo(204);
+        assertThat(nodes.get(2).given().delete(member).statusCode()).isEqualTo(204);
+        problem(nodes.get(0).given().post(member + "/fetch"), 409, "ASSIGNMENT_LOST");
     }
 
     private static void aReadThatFailsMidwayIsBrokenOff(LocalCluster cluster, Http survivor)

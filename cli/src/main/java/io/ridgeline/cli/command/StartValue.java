@@ -6,7 +6,7 @@ import io.ridgeline.client.Position;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 
-/// The place of a consumer group: `start`, `end`, a position or a time.
+/// The place of a consumer group: `start`, `end`, a position, an ordinal or a time.
 ///
 /// @param text for a position, its canonical form
 public record StartValue(String text, boolean isTime) {
@@ -31,7 +31,9 @@ public record StartValue(String text, boolean isTime) {
     ///
     /// @param option the name of the option, for messages
     public GroupStart resolve(String option, TimeOptions times, Terminal terminal) {
-        if (isTime) {
+        if (times.isOrdinal(text)) {
+            return GroupStart.afterOrdinal(Long.parseLong(text));
+        } else if (isTime) {
             return GroupStart.at(times.resolve(option, new TimeOptions.Value(text), terminal));
         }
         return switch (text) {

@@ -2,7 +2,9 @@ package io.ridgeline.cli.command;
 
 import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.cli.output.Terminal;
+import io.ridgeline.spi.event.Ordinals;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.regex.Pattern;
@@ -16,6 +18,8 @@ import picocli.CommandLine.Spec;
 public final class TimeOptions {
     /// A year or another short number, which is hardly meant as seconds since 1970.
     private static final Pattern SHORT_NUMBER = Pattern.compile("[1-9][0-9]{0,7}");
+
+    private static final Pattern LONG_NUMBER = Pattern.compile("1?[0-9]{18}");
 
     @Spec(Spec.Target.MIXEE)
     CommandSpec spec = CommandSpec.create();
@@ -49,6 +53,12 @@ public final class TimeOptions {
                     "%s: '%s' is not a time; write a date as 2026-12-24, or add --time-unit for a number since 1970"
                             .formatted(option, text));
         }
+        if (isOrdinal(text)) {
+            terminal.warn(
+                    "ORDINAL_AS_TIME",
+                    "%s %s looks like an ordinal, but is taken as nanoseconds since 1970; --time-unit ns confirms that"
+                            .formatted(option, text));
+        }
         try {
             ZoneId local = ZoneId.systemDefault();
             Instant time = timestamps(local).parse(text);
@@ -62,6 +72,19 @@ public final class TimeOptions {
         } catch (DateTimeException e) {
             throw wrong(option + ": " + e.getMessage());
         }
+    }
+
+    /// {@return whether a text is the ordinal of a past event} As nanoseconds, it would be a time
+    /// before any commit time.
+    boolean isOrdinal(String text) {
+        if (unit != null || !LONG_NUMBER.matcher(text).matches()) {
+            return false;
+        }
+        long number = Long.parseLong(text);
+        return Ordinals.isTimed(number)
+                && Ordinals.toMicros(number) / 1_000
+                        <= Instant.now().plus(Duration.ofDays(1)).toEpochMilli()
+                && number / 1_000 < Ordinals.toMicros(Ordinals.TIME_MIN);
     }
 
     private Timestamps timestamps(@Nullable ZoneId otherwise) {

@@ -31,6 +31,7 @@ final class EventProgram {
     private static final int ERROR_CHARS_MAX = 470;
 
     private static final int LINE_BYTES_MAX = 1 << 20;
+    private static final long POLL_MILLIS_MAX = 50;
 
     /// The exit codes after SIGHUP, SIGINT and SIGTERM.
     private static final Set<Integer> INTERRUPTED = Set.of(129, 130, 143);
@@ -93,7 +94,7 @@ final class EventProgram {
             Thread.ofPlatform().daemon().start(() -> feed(process, event));
             FutureTask<String> error = new FutureTask<>(() -> passOnErrors(process));
             Thread.ofPlatform().daemon().start(error);
-            forEachLine(process.getInputStream(), this::passOn);
+            forEachLine(process, process.getInputStream(), this::passOn);
             int exitCode = process.waitFor();
             String reason = error.get();
             if (INTERRUPTED.contains(exitCode)) {
@@ -126,6 +127,7 @@ final class EventProgram {
 
     private Process start(RecordedEvent event, Delivery delivery) {
         ProcessBuilder builder = new ProcessBuilder(command);
+        restoreLocale(builder.environment());
         Map.of(
                         "GROUP",
                         group,
@@ -182,9 +184,10 @@ final class EventProgram {
     }
 
     /// {@return the end of the standard error}
-    private String passOnErrors(Process process) throws IOException {
+    private String passOnErrors(Process process) throws IOException, InterruptedException {
         StringBuilder end = new StringBuilder();
         forEachLine(
+                process,
                 process.getErrorStream(),
                 bytes -> {
                     String line = new String(bytes, StandardCharsets.UTF_8).stripTrailing();
@@ -198,20 +201,45 @@ final class EventProgram {
     }
 
     /// Passes on each line with its end, and very long ones in parts.
-    private static void forEachLine(InputStream stream, Consumer<byte[]> action)
-            throws IOException {
+    private static void forEachLine(Process process, InputStream stream, Consumer<byte[]> action)
+            throws IOException, InterruptedException {
         try (stream) {
             ByteArrayOutputStream line = new ByteArrayOutputStream();
-            for (int next = stream.read(); next >= 0; next = stream.read()) {
-                line.write(next);
-                if (next == '\n' || line.size() >= LINE_BYTES_MAX) {
-                    action.accept(line.toByteArray());
-                    line.reset();
+            for (byte[] bytes = read(process, stream);
+                    bytes.length > 0;
+                    bytes = read(process, stream)) {
+                for (byte next : bytes) {
+                    line.write(next);
+                    if (next == '\n' || line.size() >= LINE_BYTES_MAX) {
+                        action.accept(line.toByteArray());
+                        line.reset();
+                    }
                 }
             }
             if (line.size() > 0) {
                 action.accept(line.toByteArray());
             }
+        }
+    }
+
+    /// {@return the next output; empty once the program has ended} A blocking read would wait for
+    /// the children that have inherited the pipe.
+    private static byte[] read(Process process, InputStream stream)
+            throws IOException, InterruptedException {
+        boolean hasEnded = false;
+        for (long millis = 1;
+                stream.available() == 0 && !hasEnded;
+                millis = Math.min(2 * millis, POLL_MILLIS_MAX)) {
+            hasEnded = process.waitFor(millis, TimeUnit.MILLISECONDS);
+        }
+        return stream.readNBytes(stream.available());
+    }
+
+    /// The start script has replaced `LC_ALL`, and passes on the user's value.
+    private static void restoreLocale(Map<String, String> environment) {
+        String locale = System.getProperty("ridgeline.locale");
+        if (locale != null) {
+            environment.compute("LC_ALL", (_, _) -> locale.isEmpty() ? null : locale);
         }
     }
 }

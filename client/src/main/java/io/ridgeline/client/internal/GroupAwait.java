@@ -85,7 +85,7 @@ public final class GroupAwait {
         return new Failure(
                 ErrorCode.TIMEOUT,
                 Outcome.NOTHING_HAPPENED,
-                "group %s has not handled the write within %d ms; %s"
+                "group %s has not handled the write within %d ms; the write is stored, so do not repeat it; %s"
                         .formatted(group, timeout.toMillis(), next),
                 Map.of("group", group));
     }

@@ -2,6 +2,7 @@ package io.ridgeline.engine.group;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 
 /// The ranges of a member.
 ///
@@ -9,13 +10,17 @@ import java.util.List;
 /// @param usesOrigin false if a member's own position has replaced the origin
 /// @param replayUntil the highest ordinal that the group had passed before a reset; −1 for none
 /// @param parked the parked streams of the ranges
+/// @param replays further replays above `replayUntil`
+/// @param attempts by range, for those that have any
 public record Assignment(
         GroupSettings settings,
         ByteBuffer origin,
         boolean usesOrigin,
         long replayUntil,
         List<Range> ranges,
-        List<ParkedStream> parked) {
+        List<ParkedStream> parked,
+        ReplayMarks replays,
+        Map<Integer, Attempts> attempts) {
     /// One hash range.
     ///
     /// @param generation the revision in which it was assigned (G3)

@@ -7,7 +7,10 @@ import io.ridgeline.spi.event.StreamKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -40,6 +43,7 @@ public final class GroupCodec {
         if (report.parked() != null) {
             list(report.parked(), out, GroupCodec::parked);
         }
+        attempts(report.attempts(), out);
     }
 
     public static Report report(ByteReader in) {
@@ -52,7 +56,8 @@ public final class GroupCodec {
                 in.flag(),
                 new Report.Activity(in.size(), in.size(), in.small(), in.size()),
                 list(in, GroupCodec::progress),
-                in.flag() ? list(in, GroupCodec::parked) : null);
+                in.flag() ? list(in, GroupCodec::parked) : null,
+                attempts(in));
     }
 
     private static void progress(Report.Progress progress, ByteWriter out) {
@@ -133,6 +138,8 @@ public final class GroupCodec {
                     list(range.handled(), out, (ordinal, _) -> out.varint(ordinal));
                 });
         list(assignment.parked(), out, GroupCodec::parked);
+        replays(assignment.replays(), out);
+        attempts(assignment.attempts(), out);
     }
 
     private static Assignment assignment(ByteReader in) {
@@ -150,7 +157,68 @@ public final class GroupCodec {
                                         in.flag(),
                                         in.zigzag(),
                                         list(in, ByteReader::size))),
-                list(in, GroupCodec::parked));
+                list(in, GroupCodec::parked),
+                replays(in),
+                attempts(in));
+    }
+
+    /// This encoding is stored. It comes last, where earlier releases ignore it.
+    public static void attempts(Map<Integer, Attempts> byRange, ByteWriter out) {
+        if (!byRange.isEmpty()) {
+            out.varint(byRange.size());
+        }
+        byRange.forEach((range, attempts) -> {
+            out.varint(range);
+            list(
+                    attempts.failures(),
+                    out,
+                    (failure, _) -> {
+                        stream(failure.stream(), out);
+                        out.varint(failure.ordinal());
+                        out.varint(failure.count());
+                    });
+            out.zigzag(attempts.clearUpTo());
+            out.varint(attempts.losses());
+            out.zigzag(attempts.lostUpTo());
+        });
+    }
+
+    public static Map<Integer, Attempts> attempts(ByteReader in) {
+        Map<Integer, Attempts> byRange = new TreeMap<>();
+        for (int left = in.remaining() == 0 ? 0 : in.count(1); left > 0; left--) {
+            byRange.put(
+                    in.small(),
+                    new Attempts(
+                            list(in, _ -> new Attempts.Failure(stream(in), in.size(), in.small())),
+                            in.zigzag(),
+                            in.small(),
+                            in.zigzag()));
+        }
+        return byRange;
+    }
+
+    /// This encoding is stored. Earlier releases end before it.
+    public static void replays(ReplayMarks marks, ByteWriter out) {
+        list(marks.ranges(), out, (ordinal, _) -> out.zigzag(ordinal));
+        list(
+                marks.streams().entrySet(),
+                out,
+                (each, _) -> {
+                    stream(each.getKey(), out);
+                    out.zigzag(each.getValue());
+                });
+    }
+
+    public static ReplayMarks replays(ByteReader in) {
+        if (in.remaining() == 0) {
+            return ReplayMarks.NONE;
+        }
+        List<Long> ranges = list(in, ByteReader::zigzag);
+        Map<StreamKey, Long> streams = new LinkedHashMap<>();
+        for (int left = in.count(1); left > 0; left--) {
+            streams.put(stream(in), in.zigzag());
+        }
+        return new ReplayMarks(ranges, streams);
     }
 
     /// This encoding is stored.

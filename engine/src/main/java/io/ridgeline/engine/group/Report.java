@@ -1,6 +1,7 @@
 package io.ridgeline.engine.group;
 
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a member, which its dispatcher sends to the leader. Each report replaces the
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isLeaving whether the member's call has ended
 /// @param ranges all ranges of the member; empty if the leader has confirmed their state
 /// @param parked all parked streams of these ranges; null if the leader has confirmed them
+/// @param attempts by range, for those of `ranges` that have any
 public record Report(
         Session session,
         long term,
@@ -22,7 +24,8 @@ public record Report(
         boolean isLeaving,
         Activity activity,
         List<Progress> ranges,
-        @Nullable List<ParkedStream> parked) {
+        @Nullable List<ParkedStream> parked,
+        Map<Integer, Attempts> attempts) {
     /// {@return the same report with other parked streams}
     public Report withParked(List<ParkedStream> others) {
         return new Report(
@@ -34,7 +37,8 @@ public record Report(
                 isLeaving,
                 activity,
                 ranges,
-                others);
+                others,
+                attempts);
     }
 
     /// One call of a member.

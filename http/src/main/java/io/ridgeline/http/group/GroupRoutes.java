@@ -19,10 +19,9 @@ import io.ridgeline.http.exchange.Route;
 import io.ridgeline.http.exchange.StreamedResponse;
 import io.ridgeline.http.selection.Filters;
 import io.ridgeline.http.selection.Places;
+import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import java.time.Duration;
@@ -41,8 +40,8 @@ public final class GroupRoutes {
     private final Members members;
 
     /// @param memory counts the batches that wait to be fetched
-    public GroupRoutes(MemoryShare memory) {
-        members = new Members(memory);
+    public GroupRoutes(NodeContext node, MemoryShare memory) {
+        members = new Members(node, memory);
     }
 
     /// {@return the routes}
@@ -57,7 +56,10 @@ public final class GroupRoutes {
                         MEMBER,
                         List.of(),
                         exchange ->
-                                members.with(exchange, Member::leave)
+                                members.serve(
+                                                exchange,
+                                                MemberRequest.of(
+                                                        MemberRequest.Kind.LEAVE, exchange, 0))
                                         .onSuccess(_ -> exchange.reply().send(204))));
     }
 
@@ -162,23 +164,8 @@ public final class GroupRoutes {
                         exchange.parameters()
                                 .number("waitSeconds", WAIT_SECONDS_MAX)
                                 .orElse(WAIT_SECONDS));
-        Promise<Optional<ConsumeResponse.Batch>> batch = Promise.promise();
-        // A client that has gone must not keep its member alive.
-        exchange.onEnd(() ->
-                members.with(
-                        exchange,
-                        _ -> Future.succeededFuture(batch.tryComplete(Optional.empty()))));
-        return members.with(
-                        exchange,
-                        member -> {
-                            Vertx vertx = member.context().owner();
-                            member.fetch(batch);
-                            long timer =
-                                    vertx.setTimer(
-                                            Math.max(1, waitMillis),
-                                            _ -> batch.tryComplete(Optional.empty()));
-                            return batch.future().andThen(_ -> vertx.cancelTimer(timer));
-                        })
+        return members.serve(
+                        exchange, MemberRequest.of(MemberRequest.Kind.FETCH, exchange, waitMillis))
                 .map(found -> found.map(GroupRoutes::json))
                 .onSuccess(json ->
                         json.ifPresentOrElse(
@@ -218,12 +205,10 @@ public final class GroupRoutes {
                                     .number(0, Long.MAX_VALUE);
                     Optional<Integer> handled = fields.number("handled", 0, Integer.MAX_VALUE - 1);
                     Optional<String> error = fields.text("error");
-                    return members.with(
+                    return members.serve(
                             exchange,
-                            member -> {
-                                member.acknowledge(batch, handled, error);
-                                return Future.succeededFuture();
-                            });
+                            MemberRequest.of(MemberRequest.Kind.ACKNOWLEDGE, exchange, batch)
+                                    .withResult(handled, error));
                 })
                 .onSuccess(_ -> exchange.reply().send(204));
     }

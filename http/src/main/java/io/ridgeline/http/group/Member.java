@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 /// requests. Confined to the event loop on which it has joined.
 final class Member extends ClientCall.Listener<ConsumeResponse> {
     private static final long HEARTBEAT_MILLIS = 1_000;
+    private static final int DEFAULT_BATCH_EVENTS = 100;
+
+    /// An older batch is asked for again, since an erasure does not reach it here.
+    private static final long READY_NANOS_MAX = 100_000_000;
 
     private final String group;
     private final String user;
@@ -36,6 +40,8 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
     private long heardAtNanos = System.nanoTime();
     private long heartbeatTimer;
     private boolean isLeaving;
+    private int batchEventsMax;
+    private long readyAtNanos;
 
     /// A batch that the client has not fetched yet.
     private ConsumeResponse.@Nullable Batch ready;
@@ -46,7 +52,15 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
     private long lastAcknowledged = -1;
     private @Nullable Promise<Optional<ConsumeResponse.Batch>> waiting;
 
-    private record Fetched(long id, long generation, int events) {}
+    private record Fetched(long id, long generation, int events, long atNanos) {
+        static Fetched of(ConsumeResponse.Batch batch) {
+            return new Fetched(
+                    batch.getId(),
+                    batch.getGeneration(),
+                    batch.getEventsCount(),
+                    System.nanoTime());
+        }
+    }
 
     /// @param memory counts a batch until it is fetched
     /// @param timeout the time without a request after which the member leaves
@@ -79,6 +93,7 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
     }
 
     Future<Void> join(ConsumeRequest.Join.Builder join) {
+        batchEventsMax = join.getBatchEvents() == 0 ? DEFAULT_BATCH_EVENTS : join.getBatchEvents();
         call.start(this, new Metadata());
         call.request(1);
         call.sendMessage(ConsumeRequest.newBuilder().setJoin(join.setGroup(group)).build());
@@ -90,16 +105,46 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
         if (waiting == null
                 && joined.future().isComplete()
                 && System.nanoTime() - heardAtNanos > timeoutNanos) {
-            var _ = leave();
+            timeOut();
         } else if (!isLeaving) {
             call.sendMessage(ConsumeRequest.getDefaultInstance());
         }
     }
 
-    /// Completes a promise with the next batch. The caller may complete it earlier, to stop
-    /// waiting.
-    void fetch(Promise<Optional<ConsumeResponse.Batch>> result) {
+    /// A client that is silent with a batch may have died of it, or need a smaller one. The group
+    /// learns that from the cancellation.
+    private void timeOut() {
+        if (fetched == null) {
+            var _ = leave();
+        } else if (!isLeaving) {
+            isLeaving = true;
+            call.cancel("the member has timed out", null);
+        }
+    }
+
+    /// Completes a promise with the batch of a fetch, or with none. The caller may complete it
+    /// earlier, to stop waiting.
+    void serve(MemberRequest request, Promise<Optional<ConsumeResponse.Batch>> result) {
+        switch (request.kind()) {
+            case FETCH -> fetch(result, request.number());
+            case ACKNOWLEDGE -> {
+                acknowledge(request.number(), request.handled(), request.error());
+                result.tryComplete(Optional.empty());
+            }
+            case LEAVE -> leave().onComplete(_ -> result.tryComplete(Optional.empty()));
+        }
+    }
+
+    private void fetch(Promise<Optional<ConsumeResponse.Batch>> result, long waitMillis) {
         onRequest();
+        long millis = Math.max(1, waitMillis);
+        if (ready != null && System.nanoTime() - readyAtNanos > READY_NANOS_MAX) {
+            fetched = Fetched.of(ready);
+            dropReady();
+            // Even a client that does not want to wait must get these events.
+            millis = Math.max(millis, HEARTBEAT_MILLIS);
+        }
+        long timer = context.owner().setTimer(millis, _ -> result.tryComplete(Optional.empty()));
         if (fetched != null) {
             // The response with that batch may have been lost, so the group must send it again.
             answer(fetched, ConsumeRequest.Ack.newBuilder());
@@ -110,6 +155,7 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
         waiting = result;
         result.future()
                 .onComplete(_ -> {
+                    context.owner().cancelTimer(timer);
                     waiting = null;
                     heardAtNanos = System.nanoTime();
                 });
@@ -120,7 +166,7 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
         ConsumeResponse.Batch batch = ready;
         if (batch != null && waiting != null) {
             dropReady();
-            fetched = new Fetched(batch.getId(), batch.getGeneration(), batch.getEventsCount());
+            fetched = Fetched.of(batch);
             waiting.complete(Optional.of(batch));
         }
     }
@@ -136,7 +182,7 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
     ///
     /// @param handled the number of events that were handled; empty for all
     /// @param error the reason why the next event has failed
-    void acknowledge(long id, Optional<Integer> handled, Optional<String> error) {
+    private void acknowledge(long id, Optional<Integer> handled, Optional<String> error) {
         onRequest();
         Fetched batch = fetched;
         if (batch == null || batch.id() != id) {
@@ -162,6 +208,16 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
         }
         ConsumeRequest.Ack.Builder ack = ConsumeRequest.Ack.newBuilder().setHandled(count);
         error.ifPresent(ack::setError);
+        if (count > 0) {
+            // The next batch should take half of the timeout at most.
+            ack.setBatchEvents(
+                    Math.clamp(
+                            count
+                                    * (timeoutNanos / 2)
+                                    / Math.max(1, System.nanoTime() - batch.atNanos()),
+                            1,
+                            batchEventsMax));
+        }
         lastAcknowledged = id;
         answer(batch, ack);
     }
@@ -182,7 +238,7 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
     }
 
     /// Gives the member's streams and unacknowledged events to the others.
-    Future<Void> leave() {
+    private Future<Void> leave() {
         if (!isLeaving) {
             isLeaving = true;
             call.halfClose();
@@ -199,6 +255,7 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
         } else if (message.hasBatch()) {
             // The group sends one batch at a time.
             ready = message.getBatch();
+            readyAtNanos = System.nanoTime();
             memory.take(ready.getSerializedSize());
             deliver();
         }

@@ -163,7 +163,11 @@ record SubscriptionSettings(SubscriptionInfo info) {
                         .setTotalItems(group.getHandledEvents())
                         .setParkedMessageCount(group.getParkedStreams())
                         .setRetryBufferCount(group.getRetryingStreams())
-                        .setReadBufferCount(Math.clamp(group.getLagEvents(), 0, Integer.MAX_VALUE));
+                        .setReadBufferCount(
+                                Math.clamp(
+                                        group.getLagEvents() - group.getParkedEvents(),
+                                        0,
+                                        Integer.MAX_VALUE));
         if (name().isToAll() && group.getCheckpointOrdinal() >= 0) {
             described.setLastCheckpointedEventPosition(position(group.getCheckpointOrdinal()));
         }
@@ -189,6 +193,6 @@ record SubscriptionSettings(SubscriptionInfo info) {
         } else if (group.getState() == GroupState.GROUP_STATE_STOPPED) {
             return "Stopped";
         }
-        return group.getLagEvents() > 0 ? "Behind" : "Live";
+        return group.getLagEvents() > group.getParkedEvents() ? "Behind" : "Live";
     }
 }

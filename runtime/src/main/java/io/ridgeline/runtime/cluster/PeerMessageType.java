@@ -29,6 +29,9 @@ public enum PeerMessageType {
     GROUP_REPORT(0x48),
     /// The leader's answer to such reports.
     GROUP_DIRECTIVE(0x49),
+    /// A request for a member that has joined over HTTP at another node, or its answer.
+    HTTP_MEMBER(0x4D),
+
     /// A request for a node's progress with erasures, or its answer.
     ERASURES(0x45);
 

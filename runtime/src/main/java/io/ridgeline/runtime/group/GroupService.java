@@ -52,6 +52,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -255,7 +256,7 @@ public final class GroupService {
         RefusedException late =
                 RefusedException.of(
                         ErrorCode.TIMEOUT,
-                        "group %1$s has not handled the write within %2$d ms; see 'ridgeline group show %1$s'"
+                        "group %1$s has not handled the write within %2$d ms; the write is stored, so do not repeat it; see 'ridgeline group show %1$s'"
                                 .formatted(request.getGroup(), timeout.toMillis()),
                         Map.of("group", request.getGroup()));
         Context.current().addListener(_ -> answer.completeExceptionally(late), Runnable::run);
@@ -305,6 +306,7 @@ public final class GroupService {
                         origin.places(),
                         true,
                         Collections.nCopies(settings.ranges(), origin.after()),
+                        Set.of(),
                         0);
         LagSearch.Lag lag =
                 new LagSearch(reads, selection, start, LagSearch.COUNTED_MAX)

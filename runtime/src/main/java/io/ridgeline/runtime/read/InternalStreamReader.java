@@ -4,6 +4,7 @@ import io.ridgeline.runtime.read.cursor.EventSink;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.KeyPartitions;
+import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -51,7 +52,12 @@ public final class InternalStreamReader {
     ///
     /// @throws RefusedException if the replica cannot be read
     public static InternalStreamReader local(ReadService reads, StreamKey stream) {
-        KeyPartitions partitions = reads.partitions().localPartitionsOfKey(stream.partitionKey());
+        return published(reads.partitions(), stream);
+    }
+
+    /// {@return the same for replicas that may be on other nodes}
+    public static InternalStreamReader published(LocalPartitions replicas, StreamKey stream) {
+        KeyPartitions partitions = replicas.localPartitionsOfKey(stream.partitionKey());
         return new InternalStreamReader(
                 partitions,
                 stream,

@@ -26,6 +26,7 @@ class PeerMessageTypeTest {
                         Map.ofEntries(
                                 Map.entry(0x43, "CLOCK"),
                                 Map.entry(0x45, "ERASURES"),
+                                Map.entry(0x4D, "HTTP_MEMBER"),
                                 Map.entry(0x4C, "SURVEY"),
                                 Map.entry(0x52, "HELLO"),
                                 Map.entry(0x53, "SCHEMAS"),

@@ -1,8 +1,12 @@
 package io.ridgeline.simulation.group;
 
 import io.ridgeline.engine.group.GroupSettings;
+import io.ridgeline.engine.group.dispatch.Batch;
 import io.ridgeline.spi.event.StreamKey;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
@@ -15,6 +19,14 @@ final class Application {
 
     /// Whether the handler fails for an event.
     Predicate<Delivered> fails = _ -> false;
+
+    /// Tells which events end the process of their member.
+    Predicate<Delivered> kills = _ -> false;
+
+    BiConsumer<Delivered, Batch> onDelivered = (_, _) -> {};
+
+    /// The ordinals of the events that were erased after their dispatcher had read them.
+    final Set<Long> erased = new HashSet<>();
 
     /// The time that the handler takes for a batch.
     ToLongFunction<List<Delivered>> nanos = _ -> 1_000_000;

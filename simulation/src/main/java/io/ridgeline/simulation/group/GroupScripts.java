@@ -14,8 +14,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Hand-written schedules for one group, on a cluster without replication. Node 0 leads at first.
@@ -455,5 +457,95 @@ public final class GroupScripts {
                 cluster.stored().size() == busy,
                 "an idle group writes nothing",
                 cluster.stored().size() - busy);
+    }
+
+    /// Each member fails once and leaves, as a job from cron does.
+    public void failInShortLivedMembers() {
+        Application application = exclusive(false);
+        application.fails = _ -> true;
+        cluster.produce(first);
+        for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+            int expected = attempt;
+            SimMember member = groups.addMember(application, 1, 1, 100);
+            await("a new member gets the failed event", 30, () -> application.attempts == expected);
+            member.close();
+            run(1);
+            cluster.takeOver(attempt % 2, 0);
+            run(10);
+        }
+        require(
+                stored().parked().parkedCount() == 1,
+                "attempts belong to the group",
+                application.attempts);
+    }
+
+    /// One event kills every member that gets it, while slower ones are being handled.
+    public void killMembersWithAnEvent() {
+        Application application = shared(10);
+        StreamKey deadly = cluster.streams().get(STREAMS / 2);
+        application.kills = event -> event.stream().equals(deadly);
+        application.nanos =
+                events -> events.stream().anyMatch(application.kills) ? MILLI : 10 * MILLI;
+        produceRound();
+        for (int deaths = 0; deaths <= ATTEMPTS + 2; deaths++) {
+            join(application, 1);
+            run(2);
+        }
+        require(
+                stored().parked().all().keySet().equals(Set.of(deadly))
+                        && application.handled == STREAMS - 1,
+                "only the event that kills its members is parked",
+                stored().parked().all());
+    }
+
+    /// A group with a parked stream is reset twice, and gets another leader.
+    public void resetWithParkedStream() {
+        Application application = shared(10);
+        application.fails = event -> event.stream().equals(first) && event.version() > 0;
+        SimMember member = join(application, 1);
+        produceFor(1);
+        run(4);
+        member.close();
+        for (int resets = 0; resets < 2; resets++) {
+            run(1);
+            groups.command(
+                    application,
+                    group -> group.reset(-1, groups.checker().newRun(application, -1)));
+        }
+        run(1);
+        cluster.takeOver(1, 0);
+        Predicate<Delivered> wasUnhandled = application.fails;
+        application.fails = _ -> false;
+        application.onDelivered =
+                (event, batch) ->
+                        require(
+                                (event.ordinal() > batch.replayUntil()) == wasUnhandled.test(event),
+                                "exactly the handled events are replays",
+                                event);
+        join(application, 1);
+        awaitEverything();
+    }
+
+    /// An event is erased during an attempt that fails.
+    ///
+    /// @param attempt from 1 to 3, the last one
+    public void eraseFailingEvent(int attempt) {
+        Application application = shared(10);
+        application.fails = _ -> true;
+        application.onDelivered =
+                (event, batch) -> {
+                    require(application.erased.isEmpty(), "no erased event is delivered", event);
+                    if (batch.attempt() == attempt) {
+                        application.erased.add(event.ordinal());
+                        groups.checker().onAcknowledged(event);
+                    }
+                };
+        join(application, 1);
+        cluster.produce(first);
+        run(5);
+        require(
+                application.attempts == attempt && stored().parked().all().isEmpty(),
+                "the error of an erased event is not stored",
+                stored().parked().all());
     }
 }

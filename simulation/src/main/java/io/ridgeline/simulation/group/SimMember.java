@@ -122,7 +122,11 @@ final class SimMember {
     void kill(boolean isNoticed) {
         isDead = true;
         if (isNoticed && session != null) {
-            session.close();
+            if (isClosing) {
+                session.close();
+            } else {
+                session.cancel();
+            }
         }
     }
 
@@ -175,6 +179,10 @@ final class SimMember {
     }
 
     private void handle(SimSession call, Batch batch, List<Delivered> events) {
+        if (events.stream().anyMatch(application.kills)) {
+            kill(true);
+            return;
+        }
         boolean isPartial = groups.hasFaults() && random.chance(0.1);
         int end = isPartial ? random.between(0, events.size()) : events.size();
         int handled = 0;

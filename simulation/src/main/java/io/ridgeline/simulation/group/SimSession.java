@@ -185,6 +185,12 @@ final class SimSession implements Dispatcher.Host {
         fromMember(() -> dispatcher.onResume(generation, OptionalLong.of(position)));
     }
 
+    /// Ends the call as the death of its process does.
+    void cancel() {
+        fromMember(() -> dispatcher.onMemberLost(now()));
+        close();
+    }
+
     void close() {
         fromMember(() -> {
             isLeaving = true;
@@ -207,6 +213,7 @@ final class SimSession implements Dispatcher.Host {
     public void deliver(Batch batch) {
         List<Delivered> events = batch.payloads().stream().map(Delivered::decode).toList();
         if (member.uses(this)) {
+            events.forEach(event -> member.application().onDelivered.accept(event, batch));
             groups.checker().onDelivered(this, batch, events);
             cluster.queue().after(latencyNanos, () -> member.onBatch(this, batch, events));
         }
@@ -233,6 +240,16 @@ final class SimSession implements Dispatcher.Host {
     @Override
     public long micros() {
         return cluster.queue().now() / 1_000;
+    }
+
+    @Override
+    public long erasures() {
+        return member.application().erased.size();
+    }
+
+    @Override
+    public boolean isErased(StreamKey stream, long version, long ordinal) {
+        return member.application().erased.contains(ordinal);
     }
 
     @Override

@@ -74,7 +74,27 @@ final class GroupScenarios {
                 scenario(
                         "G10: a group becomes idle",
                         GroupScripts::becomeIdle,
-                        "GROUP_IDLE_WRITES_NOTHING"));
+                        "GROUP_IDLE_WRITES_NOTHING"),
+                scenario(
+                        "G12: each member fails once",
+                        GroupScripts::failInShortLivedMembers,
+                        "GROUP_KEEPS_ATTEMPTS"),
+                scenario(
+                        "G12: an event kills its members",
+                        GroupScripts::killMembersWithAnEvent,
+                        "GROUP_ISOLATES_SUSPECTS"),
+                scenario(
+                        "G13: a reset with a parked stream",
+                        GroupScripts::resetWithParkedStream,
+                        "GROUP_REPLAYS_BY_STREAM"),
+                scenario(
+                        "G14: an erasure between two attempts",
+                        scripts -> scripts.eraseFailingEvent(1),
+                        "GROUP_DROPS_ERASED"),
+                scenario(
+                        "G14: an erasure during the last attempt",
+                        scripts -> scripts.eraseFailingEvent(3),
+                        "GROUP_KEEPS_NO_ERASED_ERROR"));
     }
 
     private static Scenario scenario(String name, Consumer<GroupScripts> script, String... rules) {

@@ -65,6 +65,15 @@ final class Backlogs implements EventFeed.Sink {
         return parkedCount;
     }
 
+    /// {@return the ordinal up to which no stream that is catching up needs an event}
+    long caughtUpTo() {
+        return all.values().stream()
+                .filter(backlog -> !backlog.state.isParked())
+                .mapToLong(backlog -> backlog.state.after())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /// {@return whether some stream has not joined its range}
     boolean isBehind() {
         return !behind.isEmpty();

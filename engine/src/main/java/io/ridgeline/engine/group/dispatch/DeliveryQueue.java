@@ -23,6 +23,19 @@ final class DeliveryQueue {
     /// A batch that is not answered yet.
     record InFlight(long generation, long sentAtNanos, List<PendingEvent> events) {}
 
+    /// The knowledge about events that the queue lacks.
+    interface Owner {
+        /// {@return the highest ordinal that is a replay in the stream of an event}
+        long replayUntil(PendingEvent event);
+
+        /// {@return whether an event was erased since it was read} The owner has then passed it.
+        boolean passesIfErased(PendingEvent event);
+
+        /// {@return the host's count of erasures before the present read}
+        long erasuresBeforeRead();
+    }
+
+    private final Owner owner;
     private final boolean isShared;
     private final int batchesMax;
     private final Deque<PendingEvent> waiting = new ArrayDeque<>();
@@ -40,7 +53,8 @@ final class DeliveryQueue {
     /// Whether the last search found nothing to send, and nothing has changed since.
     private boolean isBlocked;
 
-    DeliveryQueue(boolean isShared, int batchesMax) {
+    DeliveryQueue(Owner owner, boolean isShared, int batchesMax) {
+        this.owner = owner;
         this.isShared = isShared;
         this.batchesMax = isShared ? batchesMax : 1;
     }
@@ -54,6 +68,7 @@ final class DeliveryQueue {
     }
 
     void add(PendingEvent event) {
+        event.erasures = owner.erasuresBeforeRead();
         waiting.add(event);
         count(event, 1);
         isBlocked = false;
@@ -75,7 +90,7 @@ final class DeliveryQueue {
         if (retries.values().removeIf(at -> nowNanos - at >= 0)) {
             isBlocked = false;
         }
-        if (isBlocked || inFlight.size() == batchesMax || waiting.isEmpty()) {
+        if (isBlocked || inFlight.size() == batchesMax || waiting.isEmpty() || isolated() != null) {
             return List.of();
         }
         // A few events are spread over all free threads of the member.
@@ -97,22 +112,43 @@ final class DeliveryQueue {
     private List<PendingEvent> take(int eventsMax) {
         List<PendingEvent> taken = new ArrayList<>(eventsMax);
         List<PendingEvent> passed = new ArrayList<>();
-        for (int size = 0; taken.size() < eventsMax && size < BATCH_BYTES && !waiting.isEmpty(); ) {
+        int limit = eventsMax;
+        for (int size = 0; taken.size() < limit && size < BATCH_BYTES && !waiting.isEmpty(); ) {
             PendingEvent event = waiting.element();
             boolean waits =
                     event.range.isRevoked || isIn(busy, event) || isIn(retries.keySet(), event);
-            // An event that has failed is sent alone.
-            if (waits ? !isShared : event.failures > 0 && !taken.isEmpty()) {
+            if (waits ? !isShared : !fits(event, taken)) {
                 break;
             }
-            (waits ? passed : taken).add(waiting.remove());
-            size += waits ? 0 : event.payload.length;
-            if (!waits && event.failures > 0) {
-                break;
+            waiting.remove();
+            if (waits) {
+                passed.add(event);
+            } else if (!owner.passesIfErased(event)) {
+                taken.add(event);
+                size += event.payload.length;
+                limit = Math.min(limit, event.range.attempts.batchEventsMax(event.ordinal));
             }
         }
         putBack(passed);
         return taken;
+    }
+
+    private boolean fits(PendingEvent event, List<PendingEvent> batch) {
+        RangeAttempts attempts = event.range.attempts;
+        if (batch.isEmpty()) {
+            return inFlight.isEmpty() || !attempts.isolates(event.ordinal);
+        }
+        // A batch has one ordinal for its replays, that of its first event.
+        boolean seemsReplay = event.ordinal <= owner.replayUntil(batch.getFirst());
+        return batch.size() < attempts.batchEventsMax(event.ordinal)
+                && seemsReplay == (event.ordinal <= owner.replayUntil(event));
+    }
+
+    /// {@return the event in flight that must be the only one; null if there is none}
+    @Nullable PendingEvent isolated() {
+        PendingEvent first =
+                inFlight.size() == 1 ? inFlight.firstEntry().getValue().events().getFirst() : null;
+        return first != null && first.range.attempts.isolates(first.ordinal) ? first : null;
     }
 
     private static boolean isIn(Set<StreamKey> streams, PendingEvent event) {

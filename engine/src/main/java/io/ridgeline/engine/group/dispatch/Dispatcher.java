@@ -8,6 +8,7 @@ import io.ridgeline.engine.group.Report;
 import io.ridgeline.spi.event.StreamKey;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,12 @@ public final class Dispatcher {
 
         /// {@return the wall clock, in microseconds since 1970}
         long micros();
+
+        /// {@return a number that changes whenever an event may have been erased} It is cheap.
+        long erasures();
+
+        /// {@return whether an event that a feed has passed on has lost its content}
+        boolean isErased(StreamKey stream, long version, long ordinal);
     }
 
     /// Opens feeds with the current origin.
@@ -232,6 +239,14 @@ public final class Dispatcher {
         }
     }
 
+    /// Notes that the member has ended without leaving, perhaps because of an event that it had.
+    /// Call [#leave] next.
+    public void onMemberLost(long nowNanos) {
+        if (!isLeaving) {
+            ranges.onLost(nowNanos);
+        }
+    }
+
     /// Gives up all ranges, because the member's call has ended. Steps go on until [#isDone].
     public void leave() {
         if (!isLeaving) {
@@ -256,6 +271,7 @@ public final class Dispatcher {
     /// @return whether another step should follow at once
     public boolean step(long nowNanos) {
         if (nowNanos - heardAtNanos >= GroupTimings.MEMBER_TIMEOUT_NANOS) {
+            onMemberLost(nowNanos);
             end(Ending.SILENT);
         }
         boolean hasGivenUp = nowNanos - leaseEndNanos >= PATIENCE_NANOS;
@@ -329,6 +345,7 @@ public final class Dispatcher {
                         isLeaving,
                         ranges.activity(nowNanos),
                         progress,
-                        parkedSequence > confirmed ? ranges.parked() : null));
+                        parkedSequence > confirmed ? ranges.parked() : null,
+                        progress.isEmpty() ? Map.of() : ranges.attempts()));
     }
 }

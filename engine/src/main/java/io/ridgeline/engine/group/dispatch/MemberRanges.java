@@ -1,8 +1,10 @@
 package io.ridgeline.engine.group.dispatch;
 
 import io.ridgeline.engine.group.Assignment;
+import io.ridgeline.engine.group.Attempts;
 import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.ParkedStream;
+import io.ridgeline.engine.group.ReplayMarks;
 import io.ridgeline.engine.group.Report;
 import io.ridgeline.engine.order.LogMerge;
 import io.ridgeline.spi.event.StreamKey;
@@ -11,16 +13,20 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The ranges of a member with their events: from the assignment, through reading, failing and
 /// parking, to the release.
-final class MemberRanges {
+final class MemberRanges implements DeliveryQueue.Owner {
     /// The queue takes this much even while the node is short of memory.
     private static final int QUEUE_BYTES_MIN = 64 << 10;
 
@@ -38,6 +44,8 @@ final class MemberRanges {
     private long queueBytesMax = QUEUE_BYTES_MIN;
     private long generation;
     private long replayUntil = -1;
+    private ReplayMarks replays = ReplayMarks.NONE;
+    private long erasuresBeforeRead;
     private long lastBatch;
     private long handled;
     private long failures;
@@ -49,7 +57,7 @@ final class MemberRanges {
         this.settings = settings;
         storesPosition = options.storesPosition();
         ranges = new OwnedRange[settings.ranges()];
-        queue = new DeliveryQueue(settings.isShared(), options.batches());
+        queue = new DeliveryQueue(this, settings.isShared(), options.batches());
         // A member's own position also overrides the start of the group.
         Dispatcher.Feeds feeds =
                 (after, streams) ->
@@ -103,12 +111,18 @@ final class MemberRanges {
         origin = assignment.origin();
         usesOrigin = assignment.usesOrigin();
         replayUntil = Math.max(replayUntil, assignment.replayUntil());
+        replays = assignment.replays();
         dropAllBut(assignment.ranges());
         List<OwnedRange> added = new ArrayList<>();
         for (Assignment.Range assigned : assignment.ranges()) {
             OwnedRange range = ranges[assigned.index()];
             if (range == null) {
-                range = new OwnedRange(assigned);
+                range =
+                        new OwnedRange(
+                                assigned,
+                                assignment
+                                        .attempts()
+                                        .getOrDefault(assigned.index(), Attempts.NONE));
                 range.awaitsPosition = storesPosition;
                 ranges[range.index] = range;
                 generation = Math.max(generation, range.generation);
@@ -180,6 +194,7 @@ final class MemberRanges {
     ///
     /// @return whether events may be left that can be read without waiting
     boolean read() {
+        erasuresBeforeRead = host.erasures();
         queueBytesMax =
                 Math.clamp(queue.bytes() + host.freeBytes(), QUEUE_BYTES_MIN, QUEUE_BYTES_MAX);
         if (storesPosition && share().needsPosition()) {
@@ -214,13 +229,50 @@ final class MemberRanges {
             }
             List<byte[]> payloads = new ArrayList<>(events.size());
             events.forEach(event -> payloads.add(event.payload));
+            PendingEvent first = events.getFirst();
             host.deliver(
                     new Batch(
                             ++lastBatch,
                             generation,
-                            events.getFirst().failures + 1,
-                            replayUntil,
+                            first.range.attempts.failuresOf(first.ordinal) + 1,
+                            replayUntil(first),
                             payloads));
+        }
+    }
+
+    @Override
+    public long replayUntil(PendingEvent event) {
+        return Math.max(replayUntil, replays.of(event.range.index, event.stream));
+    }
+
+    @Override
+    public long erasuresBeforeRead() {
+        return erasuresBeforeRead;
+    }
+
+    /// No erased content leaves the queue (G14).
+    @Override
+    public boolean passesIfErased(PendingEvent event) {
+        long erasures = host.erasures();
+        boolean mayBeErased =
+                event.erasures != erasures || event.range.attempts.failuresOf(event.ordinal) > 0;
+        event.erasures = erasures;
+        if (mayBeErased && host.isErased(event.stream, event.version, event.ordinal)) {
+            pass(event);
+            changes++;
+            return true;
+        }
+        return false;
+    }
+
+    private void pass(PendingEvent event) {
+        queue.forget(event);
+        if (!event.range.isDropped) {
+            event.range.attempts.forget(event.ordinal);
+            backlogs.onHandled(event);
+            if (settings.isShared()) {
+                event.range.onHandled(event.ordinal);
+            }
         }
     }
 
@@ -235,15 +287,7 @@ final class MemberRanges {
             boolean parks,
             long nowNanos) {
         queue.onAnswered(id);
-        for (PendingEvent event : events.subList(0, count)) {
-            queue.forget(event);
-            if (!event.range.isDropped) {
-                backlogs.onHandled(event);
-                if (settings.isShared()) {
-                    event.range.onHandled(event.ordinal);
-                }
-            }
-        }
+        events.subList(0, count).forEach(this::pass);
         handled += count;
         if (count < events.size()) {
             queue.putBack(events.subList(count, events.size()));
@@ -258,10 +302,15 @@ final class MemberRanges {
 
     private void onFailed(PendingEvent event, String error, boolean parks, long nowNanos) {
         failures++;
-        if (++event.failures < settings.attempts() && !parks) {
-            queue.delay(event.stream, nowNanos + settings.backoffNanos(event.failures));
+        changes++;
+        int count = event.range.attempts.onFailed(event.stream, event.ordinal);
+        // The error of an erased event may quote it, and must not be stored (G14).
+        if ((count < settings.attempts() && !parks)
+                || host.isErased(event.stream, event.version, event.ordinal)) {
+            queue.delay(event.stream, nowNanos + settings.backoffNanos(count));
             return;
         }
+        event.range.attempts.forget(event.ordinal);
         queue.drop(other -> other.stream.equals(event.stream));
         backlogs.put(
                 event.range,
@@ -270,7 +319,7 @@ final class MemberRanges {
                         ParkedStream.State.PARKED,
                         event.version,
                         event.ordinal,
-                        event.failures,
+                        count,
                         error,
                         host.micros(),
                         0));
@@ -292,6 +341,25 @@ final class MemberRanges {
         }
     }
 
+    /// Notes that the member has died with its batches (G12).
+    void onLost(long nowNanos) {
+        PendingEvent isolated = queue.isolated();
+        Map<OwnedRange, LongSummaryStatistics> lost = new LinkedHashMap<>();
+        queue.forEachInFlight(event ->
+                lost.computeIfAbsent(event.range, _ -> new LongSummaryStatistics())
+                        .accept(event.ordinal));
+        lost.forEach(
+                (range, ordinals) -> range.attempts.onLost(ordinals.getMin(), ordinals.getMax()));
+        queue.abandon();
+        if (isolated != null && !isolated.range.isDropped) {
+            onFailed(
+                    isolated,
+                    "the member has died or timed out while it handled this event",
+                    false,
+                    nowNanos);
+        }
+    }
+
     /// Gives up the batches in flight, and releases all ranges.
     void releaseAll() {
         owned().forEach(this::revoke);
@@ -303,17 +371,37 @@ final class MemberRanges {
 
     /// {@return the progress of all ranges} No checkpoint passes an event in the queue (G2).
     List<Report.Progress> progress() {
-        owned().forEach(range -> range.checkpoint = range.position());
+        owned().forEach(range -> {
+            range.checkpoint = range.position();
+            range.clearUpTo = range.checkpoint;
+        });
         Set<StreamKey> catchingUp = new HashSet<>();
         queue.forEach(event -> {
             if (event.isCatchUp) {
                 catchingUp.add(event.stream);
             } else {
                 event.range.checkpoint = Math.min(event.range.checkpoint, event.ordinal - 1);
+                if (!event.range.attempts.isFailing(event.stream)) {
+                    event.range.clearUpTo = Math.min(event.range.clearUpTo, event.ordinal - 1);
+                }
             }
         });
         backlogs.forgetCaughtUp(catchingUp);
         return owned().map(OwnedRange::report).toList();
+    }
+
+    /// {@return the attempts by range, as of the last [#progress]}
+    Map<Integer, Attempts> attempts() {
+        Map<Integer, Attempts> all = new TreeMap<>();
+        long caughtUpTo = backlogs.caughtUpTo();
+        owned().forEach(range -> {
+            range.attempts.forgetUpTo(Math.min(range.checkpoint, caughtUpTo));
+            Attempts attempts = range.attempts.report(range.clearUpTo);
+            if (!attempts.equals(Attempts.NONE)) {
+                all.put(range.index, attempts);
+            }
+        });
+        return all;
     }
 
     List<ParkedStream> parked() {

@@ -1,6 +1,7 @@
 package io.ridgeline.engine.group.dispatch;
 
 import io.ridgeline.engine.group.Assignment;
+import io.ridgeline.engine.group.Attempts;
 import io.ridgeline.engine.group.Report;
 import java.util.Arrays;
 import java.util.List;
@@ -24,6 +25,7 @@ final class OwnedRange {
 
     final int index;
     final long generation;
+    final RangeAttempts attempts;
 
     /// No event up to this ordinal is left to read, wherever the cursor is.
     long floor;
@@ -42,13 +44,17 @@ final class OwnedRange {
     /// All events up to this ordinal are handled or parked, as of the last report.
     long checkpoint;
 
+    /// The same without the streams that are failing.
+    long clearUpTo;
+
     /// The events that are not to be delivered, sorted.
     private final long[] omitted;
 
     private long[] handled = new long[0];
     private int handledCount;
 
-    OwnedRange(Assignment.Range assigned) {
+    OwnedRange(Assignment.Range assigned, Attempts earlier) {
+        attempts = new RangeAttempts(earlier);
         index = assigned.index();
         generation = assigned.generation();
         floor = assigned.after();

@@ -16,7 +16,8 @@ final class PendingEvent {
     /// Whether its range has passed it while its stream was parked.
     final boolean isCatchUp;
 
-    int failures;
+    /// The host's count of erasures when the payload was last known to be intact.
+    long erasures;
 
     PendingEvent(
             OwnedRange range,

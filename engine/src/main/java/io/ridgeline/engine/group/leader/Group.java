@@ -1,8 +1,10 @@
 package io.ridgeline.engine.group.leader;
 
 import io.ridgeline.engine.group.Assignment;
+import io.ridgeline.engine.group.Attempts;
 import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.ParkedStream;
+import io.ridgeline.engine.group.ReplayMarks;
 import io.ridgeline.spi.event.StreamKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -10,8 +12,14 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The leader's state of one group, and the commands that change it. A change must not be shown to
 /// anybody before [GroupLeader#flush].
@@ -55,24 +63,33 @@ public final class Group {
     String pauseReason = "";
     long revision;
     long replayUntil = -1;
+    ReplayMarks replays = ReplayMarks.NONE;
     long handledEvents;
     long failures;
 
     int rewinds;
 
+    /// The last search that has left out failing streams, and the ordinal up to which it has found
+    /// nothing.
+    private @Nullable Checkpoints searchedAround;
+
+    private long clearAround;
+
     /// The checkpoints at one moment.
     ///
     /// @param usesOrigin false if a member's own position has replaced the origin
     /// @param after the checkpoint of each range
+    /// @param ignored streams whose events all count as covered
     public record Checkpoints(
             GroupSettings settings,
             ByteBuffer origin,
             boolean usesOrigin,
             List<Long> after,
+            Set<StreamKey> ignored,
             int rewinds) {
         /// {@return whether an event is at or below the checkpoint of its range}
         public boolean cover(StreamKey stream, long ordinal) {
-            return ordinal <= after.get(settings.rangeOf(stream));
+            return ordinal <= after.get(settings.rangeOf(stream)) || ignored.contains(stream);
         }
 
         /// {@return the lowest checkpoint}
@@ -152,7 +169,34 @@ public final class Group {
                 origin,
                 usesOrigin,
                 ranges.stream().map(range -> range.after).toList(),
+                Set.of(),
                 rewinds);
+    }
+
+    /// {@return the checkpoints without the streams that wait for another attempt}
+    public Checkpoints checkpointsAroundFailures() {
+        return new Checkpoints(
+                settings,
+                origin,
+                usesOrigin,
+                ranges.stream().map(HashRange::clearUpTo).toList(),
+                ranges.stream()
+                        .flatMap(range -> range.attempts.failures().stream())
+                        .map(Attempts.Failure::stream)
+                        .collect(Collectors.toSet()),
+                rewinds);
+    }
+
+    /// {@return the attempts of those of some ranges that have any}
+    Map<Integer, Attempts> attempts(Predicate<HashRange> wanted) {
+        Map<Integer, Attempts> found = new TreeMap<>();
+        for (int index = 0; index < ranges.size(); index++) {
+            HashRange range = ranges.get(index);
+            if (!range.attempts.equals(Attempts.NONE) && wanted.test(range)) {
+                found.put(index, range.attempts);
+            }
+        }
+        return found;
     }
 
     /// {@return the ranges that a member has not released}
@@ -184,7 +228,9 @@ public final class Group {
                 rangesOf(member),
                 parked.all().values().stream()
                         .filter(each -> rangeOf(each).owner == member.session)
-                        .toList());
+                        .toList(),
+                replays,
+                attempts(range -> range.owner == member.session));
     }
 
     HashRange rangeOf(ParkedStream stream) {
@@ -199,11 +245,36 @@ public final class Group {
                         .allMatch(each -> each.isParked() || each.after() >= ordinal);
     }
 
+    /// {@return whether all events up to a write are handled, except in other streams that have
+    /// failed (G9)}
+    ///
+    /// @param written the streams of the write; empty for all
+    public boolean hasHandled(long ordinal, List<StreamKey> written) {
+        if (written.isEmpty() || !settings.isShared()) {
+            return hasHandled(ordinal);
+        }
+        boolean isClear =
+                searchedAround != null
+                        && searchedAround.rewinds() == rewinds
+                        && clearAround >= ordinal
+                        && Collections.disjoint(searchedAround.ignored(), written);
+        return (isClear || checkpoint() >= ordinal)
+                && written.stream()
+                        .map(parked.all()::get)
+                        .allMatch(each -> each == null || each.after() >= ordinal);
+    }
+
     /// Passes a stretch of the log without events to handle (G8).
     ///
     /// @param searched these cover every event of the group up to the ordinal
     /// @param isWorthStoring false to store it only with other progress (G10)
     public void onNoEventsUpTo(long ordinal, Checkpoints searched, boolean isWorthStoring) {
+        if (!searched.ignored().isEmpty()) {
+            searchedAround = searched;
+            clearAround = ordinal;
+            context.onProgress(this, false);
+            return;
+        }
         if (searched.rewinds() == rewinds && ordinal > checkpoint()) {
             ranges.forEach(range -> range.after = Math.max(range.after, ordinal));
             context.onProgress(this, isWorthStoring);
@@ -249,12 +320,14 @@ public final class Group {
         usesOrigin = true;
         rewinds++;
         replayUntil = Math.max(replayUntil, passed());
+        replays = Replays.passedBy(this);
         skipped = List.of();
         List.copyOf(parked.all().keySet()).forEach(parked::remove);
         for (HashRange range : ranges) {
 
             range.after = after;
             range.handled = List.of();
+            range.attempts = Attempts.NONE;
             if (range.hold != HashRange.Hold.FREE) {
                 range.hold = HashRange.Hold.VOID;
             }
@@ -302,6 +375,7 @@ public final class Group {
 
     private void revise(long next) {
         revision = next;
+        replays = Replays.areOver(this) ? ReplayMarks.NONE : replays;
         boolean runs = pauseReason.isEmpty() && !isStopped();
         RangeAssignor.assign(ranges, runs ? members.keySet() : List.of(), revision);
         context.onRevised(this);

@@ -1,8 +1,10 @@
 package io.ridgeline.engine.group.leader;
 
+import io.ridgeline.engine.group.Attempts;
 import io.ridgeline.engine.group.GroupCodec;
 import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.ParkedStream;
+import io.ridgeline.engine.group.ReplayMarks;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.codec.MalformedDataException;
@@ -26,7 +28,7 @@ final class GroupRecords {
 
     private GroupRecords() {}
 
-    /// Writes the settings, the members and their ranges. Two further fields follow unless they
+    /// Writes the settings, the members and their ranges. Three further fields follow unless they
     /// have their defaults.
     static void writeGroup(Group group, ByteWriter out) {
         int start = begin(GROUP, group.name(), out);
@@ -51,11 +53,15 @@ final class GroupRecords {
                     out.u64(range.owner);
                     out.varint(range.generation);
                 });
-        if (!group.skipped.isEmpty() || !group.usesOrigin) {
+        boolean hasReplays = !group.replays.equals(ReplayMarks.NONE);
+        if (!group.skipped.isEmpty() || !group.usesOrigin || hasReplays) {
             GroupCodec.list(group.skipped, out, (ordinal, _) -> out.varint(ordinal));
         }
-        if (!group.usesOrigin) {
-            GroupCodec.flag(false, out);
+        if (!group.usesOrigin || hasReplays) {
+            GroupCodec.flag(group.usesOrigin, out);
+        }
+        if (hasReplays) {
+            GroupCodec.replays(group.replays, out);
         }
         out.endSized(start);
     }
@@ -68,6 +74,7 @@ final class GroupRecords {
         out.zigzag(lowest);
         writeRuns(
                 group.ranges, range -> range.after, out, range -> out.varint(range.after - lowest));
+        GroupCodec.attempts(group.attempts(_ -> true), out);
         out.endSized(start);
         for (StreamKey stream : streams) {
             ParkedStream parked = group.parked().all().get(stream);
@@ -165,6 +172,7 @@ final class GroupRecords {
                 });
         group.skipped = in.remaining() > 0 ? GroupCodec.list(in, ByteReader::size) : List.of();
         group.usesOrigin = in.remaining() == 0 || in.flag();
+        group.replays = GroupCodec.replays(in);
         return group;
     }
 
@@ -178,5 +186,8 @@ final class GroupRecords {
                     long after = lowest + in.size();
                     return range -> range.after = after;
                 });
+        group.ranges.forEach(range -> range.attempts = Attempts.NONE);
+        GroupCodec.attempts(in)
+                .forEach((index, attempts) -> group.ranges.get(index).attempts = attempts);
     }
 }

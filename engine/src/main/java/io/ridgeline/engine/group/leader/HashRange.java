@@ -1,5 +1,6 @@
 package io.ridgeline.engine.group.leader;
 
+import io.ridgeline.engine.group.Attempts;
 import java.util.List;
 
 /// The leader's state of one hash range of a group.
@@ -32,6 +33,13 @@ final class HashRange {
 
     /// Whether the owner's own position has replaced the checkpoint.
     boolean isResumed;
+
+    Attempts attempts = Attempts.NONE;
+
+    /// {@return the checkpoint without the streams that are failing}
+    long clearUpTo() {
+        return Math.max(after, attempts.clearUpTo());
+    }
 
     void assign(long session, long revision) {
         hold = Hold.HELD;

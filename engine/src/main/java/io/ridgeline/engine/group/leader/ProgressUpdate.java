@@ -1,5 +1,6 @@
 package io.ridgeline.engine.group.leader;
 
+import io.ridgeline.engine.group.Attempts;
 import io.ridgeline.engine.group.ParkedStream;
 import io.ridgeline.engine.group.Report;
 import io.ridgeline.spi.event.StreamKey;
@@ -45,6 +46,10 @@ final class ProgressUpdate {
         boolean isReleased = false;
         for (Report.Progress progress : current) {
             HashRange range = group.ranges.get(progress.range());
+            if (accepted.containsKey(range)) {
+                replaceAttempts(
+                        range, report.attempts().getOrDefault(progress.range(), Attempts.NONE));
+            }
             if (progress.isReleased()) {
                 range.handled = accepted.containsKey(range) ? progress.handled() : List.of();
                 range.free();
@@ -89,6 +94,12 @@ final class ProgressUpdate {
             range.after = progress.after();
         }
         accepted.put(range, progress.after());
+    }
+
+    private void replaceAttempts(HashRange range, Attempts reported) {
+        Attempts next = isComplete ? reported : reported.withoutProgress();
+        isChanged |= !next.equals(range.attempts);
+        range.attempts = next;
     }
 
     private void replaceParked(List<ParkedStream> reported) {

@@ -8,6 +8,7 @@ import io.ridgeline.engine.group.Directive;
 import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.GroupTimings;
 import io.ridgeline.engine.group.ParkedStream;
+import io.ridgeline.engine.group.ReplayMarks;
 import io.ridgeline.engine.group.Report;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.event.StreamKey;
@@ -90,7 +91,9 @@ class GroupLogTest {
                                 true,
                                 -1,
                                 List.of(new Assignment.Range(0, 101, false, 60, List.of(40L))),
-                                List.of()));
+                                List.of(),
+                                ReplayMarks.NONE,
+                                Map.of()));
         assertThat(load(GOLDEN)).isEmpty();
     }
 
@@ -109,6 +112,30 @@ class GroupLogTest {
         store();
         assertThat(Objects.requireNonNull(load(written).get("g")).checkpoints().usesOrigin())
                 .isTrue();
+    }
+
+    @Test
+    void afterALossAllGroupsArePausedAndStoredAnew() {
+        GroupLeader next =
+                new GroupLeader(
+                        TERM,
+                        HOST,
+                        Stream.of(GOLDEN.get(0), GOLDEN.get(2))
+                                .map(HexFormat.of()::parseHex)
+                                .map(ByteBuffer::wrap)
+                                .toList(),
+                        3);
+        next.onRecordsLost();
+        assertThat(next.isOverwriting()).isTrue();
+
+        ByteBuffer snapshot =
+                Objects.requireNonNull(Objects.requireNonNull(next.nextWrite(0)).event());
+        assertThat(next.isOverwriting()).isFalse();
+        assertThat(GroupLog.firstNeeded(snapshot)).isEqualTo(3);
+        Group group =
+                new GroupLeader(TERM, HOST, List.of(snapshot), 4).groups().firstEntry().getValue();
+        assertThat(group.pauseReason()).contains("damage");
+        assertThat(group.parked().all()).isEqualTo(Map.of(STREAM, PARKED));
     }
 
     @Test
@@ -158,7 +185,8 @@ class GroupLogTest {
                         false,
                         Report.Activity.NONE,
                         ranges,
-                        parked),
+                        parked,
+                        Map.of()),
                 now);
         store();
     }

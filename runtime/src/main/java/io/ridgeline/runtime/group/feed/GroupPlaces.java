@@ -5,6 +5,7 @@ import io.ridgeline.api.v1.GroupStart;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.engine.order.OrdinalSearch;
+import io.ridgeline.engine.request.TransactionAttempt;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.merge.MergeStart;
@@ -17,9 +18,14 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.time.SharedClock;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Tag;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogReader;
+import io.ridgeline.spi.storage.Selection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -27,11 +33,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Turns the places in requests into ordinals. Thread-safe; all methods block, and throw
 /// [RefusedException].
 public final class GroupPlaces {
+    private static final int PAGE_BYTES = 256 << 10;
+
     private final NodeContext context;
     private final ReadService reads;
 
@@ -173,7 +182,32 @@ public final class GroupPlaces {
                 ordinal,
                 reader.transactions(sequence, Direction.FORWARD, lastIndex, 1).stream()
                         .limit(1)
-                        .flatMap(entry -> entry.transaction().streams().stream())
+                        .flatMap(entry -> partsOf(entry, reader, lastIndex))
+                        .flatMap(part -> part.streams().stream())
                         .toList());
+    }
+
+    /// {@return the parts of a transaction up to an entry} Several of its keys can share a
+    /// partition, and a position names only the last one.
+    private static Stream<Transaction> partsOf(Entry last, LogReader reader, long lastIndex) {
+        List<Transaction> parts = new ArrayList<>(List.of(last.transaction()));
+        for (Tag tag : last.transaction().firstEvent().tags()) {
+            if (tag.key().equals(TransactionAttempt.TAG)) {
+                Selection tagged =
+                        new Selection(
+                                List.of(),
+                                new Query(List.of(new Query.Item(List.of(), List.of(tag)))));
+                for (long next = last.transaction().firstSequence() - 1; next >= 0; ) {
+                    List<Entry> page =
+                            reader.select(tagged, next, Direction.BACKWARD, lastIndex, PAGE_BYTES);
+                    page.stream()
+                            .map(Entry::transaction)
+                            .filter(each -> each.firstEvent().tags().contains(tag))
+                            .forEach(parts::add);
+                    next = page.isEmpty() ? -1 : page.getLast().transaction().firstSequence() - 1;
+                }
+            }
+        }
+        return parts.stream();
     }
 }

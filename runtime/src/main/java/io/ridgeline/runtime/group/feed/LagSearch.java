@@ -6,7 +6,9 @@ import io.ridgeline.engine.order.LogMerge;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.StreamKey;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -19,7 +21,7 @@ public final class LagSearch implements EventFeed.Sink {
     private static final long SEARCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final Group.Checkpoints checkpoints;
+    private final Covered covered;
     private final int countedMax;
     private final GroupFeed feed;
     private final Semaphore woken = new Semaphore(0);
@@ -47,23 +49,56 @@ public final class LagSearch implements EventFeed.Sink {
             String problem,
             long workNanos) {}
 
+    private interface Covered {
+        boolean test(StreamKey stream, long ordinal);
+    }
+
     /// @param countedMax the number of events after which the search ends
     public LagSearch(
             ReadService reads,
             GroupSelection selection,
             Group.Checkpoints checkpoints,
             int countedMax) {
-        this.checkpoints = checkpoints;
+        this(
+                reads,
+                selection,
+                checkpoints.usesOrigin()
+                        ? GroupOrigin.of(checkpoints.lowest(), checkpoints.origin())
+                        : GroupOrigin.after(checkpoints.lowest()),
+                List.of(),
+                checkpoints::cover,
+                countedMax);
+    }
+
+    private LagSearch(
+            ReadService reads,
+            GroupSelection selection,
+            GroupOrigin origin,
+            List<StreamKey> streams,
+            Covered covered,
+            int countedMax) {
+        this.covered = covered;
         this.countedMax = countedMax;
-        feed =
-                new GroupFeed(
-                        reads,
-                        selection,
-                        checkpoints.usesOrigin()
-                                ? GroupOrigin.of(checkpoints.lowest(), checkpoints.origin())
-                                : GroupOrigin.after(checkpoints.lowest()),
-                        List.of(),
-                        woken::release);
+        feed = new GroupFeed(reads, selection, origin, streams, woken::release);
+    }
+
+    /// {@return a search for the events that wait in parked streams, behind the checkpoints}
+    ///
+    /// @param parked the ordinal up to which each stream is handled; not empty
+    public static LagSearch ofParked(
+            ReadService reads,
+            GroupSelection selection,
+            Group.Checkpoints checkpoints,
+            Map<StreamKey, Long> parked) {
+        return new LagSearch(
+                reads,
+                selection,
+                GroupOrigin.after(Collections.min(parked.values())),
+                List.copyOf(parked.keySet()),
+                (stream, ordinal) ->
+                        ordinal <= parked.getOrDefault(stream, Long.MAX_VALUE)
+                                || !checkpoints.cover(stream, ordinal),
+                COUNTED_MAX);
     }
 
     /// Searches up to a time, and blocks for at most a few seconds.
@@ -121,7 +156,7 @@ public final class LagSearch implements EventFeed.Sink {
 
     @Override
     public boolean accept(StreamKey stream, long version, long ordinal, Supplier<byte[]> payload) {
-        if (!checkpoints.cover(stream, ordinal)) {
+        if (!covered.test(stream, ordinal)) {
             if (count++ == 0) {
                 first = ordinal;
                 firstMicros = feed.eventMicros();

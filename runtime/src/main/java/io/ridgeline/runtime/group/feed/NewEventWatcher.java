@@ -10,6 +10,7 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.thread.TimerThread;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -50,10 +52,15 @@ public final class NewEventWatcher {
     private final Set<PartitionId> changed = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final AtomicBoolean isIndexOutdated = new AtomicBoolean();
+    private final AtomicLong erasures = new AtomicLong();
     private volatile long clientEventAtNanos = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
 
     // Used only by the timer's thread.
     private final Map<PartitionId, Place> scanned = new HashMap<>();
+
+    /// The last sequences of parents, whose erasures follow their visible end.
+    private final Map<PartitionId, Long> afterEnds = new HashMap<>();
+
     private final Set<Watch> due = new HashSet<>();
     private SelectionIndex<Watch> index = new SelectionIndex<>(List.of(), watch -> watch.selection);
     private long wokeAtNanos;
@@ -111,6 +118,16 @@ public final class NewEventWatcher {
         return clientEventAtNanos - nanos > 0;
     }
 
+    /// {@return a number that rises with each erasure, and whenever one may have gone unseen}
+    public long erasures() {
+        return erasures.get();
+    }
+
+    private void onUnseenEvents() {
+        erasures.incrementAndGet();
+        due.addAll(watches);
+    }
+
     private void onPublished(Partition partition) {
         if (!watches.isEmpty()
                 && changed.add(partition.id())
@@ -154,7 +171,7 @@ public final class NewEventWatcher {
         } catch (RuntimeException _) {
             // Each reader runs into the same error, and reports it.
             scanned.clear();
-            due.addAll(watches);
+            onUnseenEvents();
         }
         if (hasClientEvents) {
             hasClientEvents = false;
@@ -179,6 +196,12 @@ public final class NewEventWatcher {
                                 state.end() != null),
                         isReadable ? state.lastVisibleSequence() : -1);
         Place before = scanned.put(partition.id(), end);
+        if (state.end() != null
+                && !Objects.equals(
+                        afterEnds.put(partition.id(), state.lastSequence()),
+                        state.lastSequence())) {
+            erasures.incrementAndGet();
+        }
         if (end.equals(before)) {
             return;
         }
@@ -186,7 +209,7 @@ public final class NewEventWatcher {
                 || !before.phase().equals(end.phase())
                 || before.sequence() > end.sequence()
                 || end.sequence() - before.sequence() > SCANNED_EVENTS_MAX) {
-            due.addAll(watches);
+            onUnseenEvents();
             return;
         }
 
@@ -205,13 +228,17 @@ public final class NewEventWatcher {
     }
 
     private void match(Transaction transaction) {
-        if (transaction.types().getFirst().equals(NoticeStreams.TYPE)) {
+        if (Erasure.isIn(transaction)) {
+            erasures.incrementAndGet();
+            return;
+        } else if (transaction.types().getFirst().equals(NoticeStreams.TYPE)) {
+
             // Too rare for the index.
             watches.stream()
                     .filter(watch -> watch.selection.matches(transaction, transaction.firstEvent()))
                     .forEach(due::add);
             return;
-        } else if (!GroupSelection.isOfClient(transaction.types().getFirst())) {
+        } else if (transaction.types().stream().noneMatch(GroupSelection::isOfClient)) {
             return;
         }
         hasClientEvents = true;

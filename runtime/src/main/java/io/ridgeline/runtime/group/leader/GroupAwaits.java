@@ -45,7 +45,9 @@ final class GroupAwaits {
         List<Await> awaits = waiting.getOrDefault(group, new ArrayList<>());
         awaits.removeIf(await -> {
             RefusedException blocked = obstacle(group, await.write());
-            boolean isDecided = blocked != null || group.hasHandled(await.write().ordinal());
+            boolean isDecided =
+                    blocked != null
+                            || group.hasHandled(await.write().ordinal(), await.write().streams());
             if (isDecided) {
                 await.reply()
                         .accept(
@@ -72,7 +74,7 @@ final class GroupAwaits {
         if (blocking != null) {
             return GroupRefusals.parked(group, blocking);
         }
-        if (group.hasHandled(write.ordinal())) {
+        if (group.hasHandled(write.ordinal(), write.streams())) {
             return null;
         }
         if (!group.pauseReason().isEmpty()) {

@@ -25,6 +25,7 @@ final class GroupLag {
     private volatile boolean isOutdated = true;
 
     private LagSearch.@Nullable Lag lag;
+    private LagSearch.@Nullable Lag parkedLag;
     private int lagRewinds;
     private long searchedAtNanos;
     private long checkpoint;
@@ -64,7 +65,8 @@ final class GroupLag {
         searchedAtNanos = nowNanos;
     }
 
-    void onSearched(LagSearch.Lag found, int rewinds) {
+    void onSearched(LagSearch.Lag found, LagSearch.@Nullable Lag inParked, int rewinds) {
+        parkedLag = inParked;
         lag = found;
         lagRewinds = rewinds;
         if (!found.problem().isEmpty() || (!found.isComplete() && found.events() == 0)) {
@@ -83,6 +85,15 @@ final class GroupLag {
         return found.events() == 0 || (found.isComplete() && group.checkpoint() >= found.last())
                 ? 0
                 : found.events();
+    }
+
+    /// {@return the events that wait in parked streams, behind the checkpoints}
+    private long parkedEvents() {
+        int streams = group.parked().all().size();
+        if (streams == 0 || parkedLag == null) {
+            return streams;
+        }
+        return parkedLag.isComplete() ? parkedLag.events() : Math.max(streams, parkedLag.events());
     }
 
     private int retryingStreams() {
@@ -110,7 +121,8 @@ final class GroupLag {
         long events = lagEvents();
         double seconds = Math.max(1, (nowNanos - older.atNanos()) / 1e9);
         status.setLagKnown(events >= 0)
-                .setLagEvents(Math.max(0, events))
+                .setLagEvents(events < 0 ? 0 : events + parkedEvents())
+                .setParkedEvents(events < 0 ? 0 : parkedEvents())
                 .setRetryingStreams(retryingStreams())
                 .setEventsPerSecond((group.handledEvents() - older.handledEvents()) / seconds);
         if (events != 0 || retryingStreams() > 0) {

@@ -2,15 +2,19 @@ package io.ridgeline.runtime.group.leader;
 
 import io.ridgeline.engine.group.leader.Group;
 import io.ridgeline.runtime.group.feed.LagSearch;
+import io.ridgeline.spi.event.StreamKey;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /// Measures the lags of all groups, and moves their checkpoints over events that are not theirs
 /// (G8, G9). For the leader's thread.
@@ -95,10 +99,10 @@ final class LagMonitor {
         if (!isSearchingAwaited && !awaited.isEmpty()) {
             isSearchingAwaited = true;
             GroupLag lag = awaited.removeFirst();
+            Group.Checkpoints searched = lag.group.checkpointsAroundFailures();
             search(
-                    lag,
-                    1,
-                    (found, searched) -> {
+                    () -> run(new LagSearch(node.reads(), lag.selection, searched, 1)),
+                    found -> {
                         isSearchingAwaited = false;
                         move(lag, found, searched, false);
                         if (found.events() == 0
@@ -118,42 +122,61 @@ final class LagMonitor {
             isSearchingDue = true;
             GroupLag lag = (isQuiet ? quiet : due).removeFirst();
             lag.onSearchBegun(System.nanoTime());
-            search(
-                    lag,
-                    LagSearch.COUNTED_MAX,
-                    (found, searched) -> {
-                        lag.onSearched(found, searched.rewinds());
-                        move(lag, found, searched, isQuiet);
-                        if (isQuiet) {
-                            quietAtNanos =
-                                    System.nanoTime() + QUIET_PAUSE_FACTOR * found.workNanos();
-                        }
-                        node.timer()
-                                .schedule(
-                                        Duration.ofNanos(PAUSE_FACTOR * found.workNanos()),
-                                        () -> turns.execute(() -> isSearchingDue = false));
-                    });
+            measure(lag, isQuiet);
         }
     }
 
-    private void search(
-            GroupLag lag, int countedMax, BiConsumer<LagSearch.Lag, Group.Checkpoints> then) {
+    /// @param parked null without parked streams
+    private record Measured(LagSearch.Lag ahead, LagSearch.@Nullable Lag parked) {}
+
+    private void measure(GroupLag lag, boolean isQuiet) {
         Group.Checkpoints searched = lag.group.checkpoints();
-        long goal = node.context().time().clock().now();
-        node.searches()
-                .execute(() -> {
-                    LagSearch.Lag found =
-                            run(
-                                    new LagSearch(
-                                            node.reads(), lag.selection, searched, countedMax),
-                                    goal);
-                    turns.execute(() -> then.accept(found, searched));
+        Map<StreamKey, Long> parked = new HashMap<>();
+        lag.group.parked().all().forEach((stream, state) -> parked.put(stream, state.after()));
+        search(
+                () ->
+                        new Measured(
+                                run(
+                                        new LagSearch(
+                                                node.reads(),
+                                                lag.selection,
+                                                searched,
+                                                LagSearch.COUNTED_MAX)),
+                                parked.isEmpty()
+                                        ? null
+                                        : run(
+                                                LagSearch.ofParked(
+                                                        node.reads(),
+                                                        lag.selection,
+                                                        searched,
+                                                        parked))),
+                found -> {
+                    lag.onSearched(found.ahead, found.parked, searched.rewinds());
+                    move(lag, found.ahead, searched, isQuiet);
+                    long workNanos =
+                            found.ahead.workNanos()
+                                    + (found.parked == null ? 0 : found.parked.workNanos());
+                    if (isQuiet) {
+                        quietAtNanos = System.nanoTime() + QUIET_PAUSE_FACTOR * workNanos;
+                    }
+                    node.timer()
+                            .schedule(
+                                    Duration.ofNanos(PAUSE_FACTOR * workNanos),
+                                    () -> turns.execute(() -> isSearchingDue = false));
                 });
     }
 
-    private static LagSearch.Lag run(LagSearch search, long goal) {
+    private <T> void search(Supplier<T> work, Consumer<T> then) {
+        node.searches()
+                .execute(() -> {
+                    T found = work.get();
+                    turns.execute(() -> then.accept(found));
+                });
+    }
+
+    private LagSearch.Lag run(LagSearch search) {
         try {
-            return search.run(goal);
+            return search.run(node.context().time().clock().now());
         } catch (RuntimeException e) {
             LOG.error(
                     "internal error while measuring the lag of a consumer group; please report it",

@@ -151,13 +151,18 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
 
     @Override
     public void onCancel() {
-        submit(() -> isClosed = true);
+        submit(() -> {
+            if (!isClosed && session != null) {
+                session.dispatcher().onMemberLost(System.nanoTime());
+            }
+            isClosed = true;
+        });
     }
 
     /// An interceptor can close the call, too.
     @Override
     public void onComplete() {
-        onCancel();
+        submit(() -> isClosed = true);
     }
 
     @Override

@@ -2,13 +2,19 @@ package io.ridgeline.runtime.group.member;
 
 import io.ridgeline.engine.group.dispatch.EventFeed;
 import io.ridgeline.engine.order.LogMerge;
+import io.ridgeline.engine.query.HiddenEvents;
+import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.group.feed.GroupFeed;
 import io.ridgeline.runtime.group.feed.GroupOrigin;
 import io.ridgeline.runtime.group.feed.GroupSelection;
 import io.ridgeline.runtime.group.feed.NewEventWatcher;
+import io.ridgeline.runtime.read.InternalStreamReader;
+import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.storage.Direction;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -58,6 +64,40 @@ final class MemberFeeds {
         return failure;
     }
 
+    /// {@return whether an event that a feed has passed on is erased, skipped or trimmed by now} A
+    /// trim can hide an erasure.
+    boolean isGone(StreamKey stream, long version, long ordinal) {
+        LocalPartitions partitions = node.reads().scope().partitions();
+        InternalStreamReader events = InternalStreamReader.published(partitions, stream);
+        // A notice comes under the name of its subject.
+        return (version < events.firstVersion()
+                        || typeAt(events, version, ordinal).equals(HiddenEvents.PLACEHOLDER_TYPE))
+                && typeAt(
+                                InternalStreamReader.published(
+                                        partitions,
+                                        new StreamKey(
+                                                stream.partitionKey(),
+                                                NoticeStreams.of(stream.stream()))),
+                                version,
+                                ordinal)
+                        .isEmpty();
+    }
+
+    /// {@return the type of an event; empty if the stream has no such event}
+    private static String typeAt(InternalStreamReader stream, long version, long ordinal) {
+        StringBuilder type = new StringBuilder();
+        stream.scan(
+                version,
+                Direction.FORWARD,
+                (partition, transaction, event) -> {
+                    if (Ordinals.of(partition.id(), transaction, event.place()) == ordinal) {
+                        type.append(event.type());
+                    }
+                    return false;
+                });
+        return type.toString();
+    }
+
     /// Call it every few seconds.
     void maintain(long nowNanos) {
         for (Feed feed : open) {
@@ -79,6 +119,7 @@ final class MemberFeeds {
         long readAtNanos = System.nanoTime();
         long goal = -1;
         boolean isDrained;
+        private long erasures;
         private boolean isFailing;
         private long failingSinceNanos;
 
@@ -95,6 +136,11 @@ final class MemberFeeds {
         public LogMerge.Pause read(Sink sink, long wanted) {
             readAtNanos = System.nanoTime();
             isDrained = false;
+            if (erasures != node.watcher().erasures()) {
+                erasures = node.watcher().erasures();
+                // The merge keeps pages that it has read ahead.
+                events.close();
+            }
             try {
                 LogMerge.Pause pause = events.read(sink, Math.max(goal, wanted));
                 isFailing = false;

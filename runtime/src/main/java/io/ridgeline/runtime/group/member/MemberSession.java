@@ -251,4 +251,14 @@ final class MemberSession implements Dispatcher.Host {
     public long micros() {
         return TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
     }
+
+    @Override
+    public long erasures() {
+        return node.watcher().erasures();
+    }
+
+    @Override
+    public boolean isErased(StreamKey stream, long version, long ordinal) {
+        return feeds.isGone(stream, version, ordinal);
+    }
 }
