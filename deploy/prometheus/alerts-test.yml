@@ -246,6 +246,24 @@ tests:
           - exp_labels: {code: RETENTION_STALLED, severity: warning}
             exp_annotations: {summary: "Old events are not being deleted", runbook: "docs/operating/runbooks.md#ridgelineretentionstalled"}
   - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="SCHEMAS_DAMAGED"}', values: 0x4 1x20}]
+    alert_rule_test:
+      - {alertname: RidgelineSchemasDamaged, eval_time: 19m, exp_alerts: []}
+      - alertname: RidgelineSchemasDamaged
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {code: SCHEMAS_DAMAGED, severity: warning}
+            exp_annotations: {summary: "The schema registry may have lost a change", runbook: "docs/operating/runbooks.md#ridgelineschemasdamaged"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="RETENTION_PAUSED"}', values: 0x4 1x20}]
+    alert_rule_test:
+      - {alertname: RidgelineRetentionPaused, eval_time: 19m, exp_alerts: []}
+      - alertname: RidgelineRetentionPaused
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {code: RETENTION_PAUSED, severity: warning}
+            exp_annotations: {summary: "Retention waits for an operator", runbook: "docs/operating/runbooks.md#ridgelineretentionpaused"}
+  - interval: 1m
     input_series: [{series: 'ridgeline_group_stalled_seconds{group="billing"}', values: 0x4 61+60x9}]
     alert_rule_test:
       - {alertname: RidgelineGroupStalled, eval_time: 4m, exp_alerts: []}

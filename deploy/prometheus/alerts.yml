@@ -136,6 +136,20 @@ groups:
         annotations:
           summary: Old events are not being deleted
           runbook: docs/operating/runbooks.md#ridgelineretentionstalled
+      - alert: RidgelineRetentionPaused
+        expr: ridgeline_health_findings{code="RETENTION_PAUSED"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Retention waits for an operator
+          runbook: docs/operating/runbooks.md#ridgelineretentionpaused
+      - alert: RidgelineSchemasDamaged
+        expr: ridgeline_health_findings{code="SCHEMAS_DAMAGED"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The schema registry may have lost a change
+          runbook: docs/operating/runbooks.md#ridgelineschemasdamaged
       - alert: RidgelineGroupLagging
         expr: max by (job, group) (max_over_time(ridgeline_group_lag_seconds[5m])) > 300
         for: 10m
