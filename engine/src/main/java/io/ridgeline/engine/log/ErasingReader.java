@@ -63,6 +63,11 @@ record ErasingReader(LogReader stored, Supplier<ErasedEntries> erased) implement
     }
 
     @Override
+    public List<String> keysOfEvent(UUID id, long lastIndex) {
+        return stored.keysOfEvent(id, lastIndex);
+    }
+
+    @Override
     public Search.Page search(Search search, long lastIndex, int bytesMax) {
         ErasedEntries known = erased.get();
         Search.Page page = stored.search(search, lastIndex, bytesMax);

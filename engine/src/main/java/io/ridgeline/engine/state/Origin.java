@@ -18,6 +18,10 @@ public record Origin(
     public static final Origin AWAITED =
             new Origin(new UUID(0, 0), Long.MAX_VALUE, List.of(), false);
 
+    /// The history of an ancestor that only marks an [early end][#endsEarly]. No partition reaches
+    /// it, so every release stores and backs up the mark, whether or not it knows its meaning.
+    public static final int EARLY_END = Integer.MAX_VALUE;
+
     public Origin {
         ancestors = List.copyOf(ancestors);
     }
@@ -41,6 +45,17 @@ public record Origin(
                 .mapToLong(Ancestor::lastSequence)
                 .max()
                 .orElse(-1);
+    }
+
+    /// {@return whether a history of another cluster may have had events in this partition that are
+    /// missing here, although other partitions have later ones} A restore to a position causes
+    /// that, and so does a recovery before the backup.
+    public boolean endsEarly(UUID cluster, int history) {
+        long shared = lastSharedSequence(cluster, history);
+        return ancestors.stream()
+                .anyMatch(each ->
+                        each.cluster().equals(cluster)
+                                && (each.history() == EARLY_END || each.lastSequence() > shared));
     }
 
     /// {@return the same origin after the restore}

@@ -87,6 +87,20 @@ public abstract class DurableStorageContract extends EventStorageContract {
         reopen();
     }
 
+    @Test
+    void anIdIsFoundUnderKeysFromBeforeAndAfterARestart() {
+        for (String key : List.of("a", "b", "c")) {
+            bucket.sync();
+            confirmAll();
+            reopen();
+            log.append(
+                    TestEntries.next(
+                            log, P, 1, key, List.of(TestEntries.event(TestEntries.id(7), "s", 1))));
+        }
+        assertThat(log.reader().keysOfEvent(TestEntries.id(7), 3))
+                .containsExactlyInAnyOrder("a", "b", "c");
+    }
+
     @Nested
     class Purging {
         @Test

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -133,6 +134,19 @@ public abstract sealed class StorageReadContract extends StorageLogContract
 
     @Nested
     class Reads {
+        @Test
+        void anIdIsFoundUnderAllOfItsKeys() {
+            UUID id = new UUID(7, 7);
+            for (String key : List.of("a", "b", "c")) {
+
+                log.append(
+                        TestEntries.next(log, P, 1, key, List.of(TestEntries.event(id, "s", 1))));
+            }
+            assertThat(log.reader().keysOfEvent(id, 3)).containsExactlyInAnyOrder("a", "b", "c");
+            assertThat(log.reader().keysOfEvent(id, 1)).containsExactly("a");
+            assertThat(log.reader().keysOfEvent(new UUID(7, 8), 3)).isEmpty();
+        }
+
         @Test
         void findAllEntriesByEachKey() {
             check(fill());

@@ -1,7 +1,10 @@
 package io.ridgeline.spi.storage;
 
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +96,31 @@ public interface LogReader {
     ///
     /// @param lastIndex the last index, inclusive
     Optional<EventLocation> event(UUID id, long lastIndex);
+
+    /// Finds all partition keys that have an event with an id, in any order.
+    ///
+    /// The default scans the log if it has such an event, so a storage with an index of ids should
+    /// override it.
+    ///
+    /// @param lastIndex the last index, inclusive
+    default List<String> keysOfEvent(UUID id, long lastIndex) {
+        List<String> keys = new ArrayList<>();
+        boolean hasMore = event(id, lastIndex).isPresent();
+        for (long next = 0; hasMore; ) {
+            List<Entry> page = transactions(next, Direction.FORWARD, lastIndex, 1 << 20);
+            for (Entry entry : page) {
+                Transaction transaction = entry.transaction();
+                for (Events event = transaction.events(); event.next(); ) {
+                    if (event.id().equals(id)) {
+                        keys.add(transaction.partitionKey());
+                    }
+                }
+                next = transaction.lastSequence() + 1;
+            }
+            hasMore = !page.isEmpty();
+        }
+        return keys;
+    }
 
     /// Searches a limited part of the log for the transactions that may match a query.
     ///

@@ -22,9 +22,12 @@ import io.ridgeline.storage.file.index.PartitionIndex;
 import io.ridgeline.storage.file.index.Postings;
 import io.ridgeline.storage.file.manifest.EntryLocation;
 import io.ridgeline.storage.file.segment.Location;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -331,16 +334,33 @@ final class FileLogReader implements LogReader {
 
     @Override
     public Optional<EventLocation> event(String partitionKey, UUID id, long lastIndex) {
-        return query(() -> findEvent(partitionKey, id, lastIndex));
+        return query(() -> findEvent(partitionKey, id, lastIndex, _ -> true));
     }
 
     @Override
     public Optional<EventLocation> event(UUID id, long lastIndex) {
-        return query(() -> findEvent(null, id, lastIndex));
+        return query(() -> findEvent(null, id, lastIndex, _ -> true));
+    }
+
+    @Override
+    public List<String> keysOfEvent(UUID id, long lastIndex) {
+        return query(() -> {
+            Set<String> keys = new LinkedHashSet<>();
+            var _ =
+                    findEvent(
+                            null,
+                            id,
+                            lastIndex,
+                            entry -> {
+                                keys.add(entry.transaction().partitionKey());
+                                return false;
+                            });
+            return List.copyOf(keys);
+        });
     }
 
     private Optional<EventLocation> findEvent(
-            @Nullable String partitionKey, UUID id, long lastIndex) {
+            @Nullable String partitionKey, UUID id, long lastIndex, Predicate<Entry> endsSearch) {
         Postings candidates = index.searches().findEvent(partitionKey, id);
         for (int i = 0; i < candidates.count(); i++) {
             if (candidates.index(i) > lastIndex) {
@@ -353,7 +373,7 @@ final class FileLogReader implements LogReader {
             }
             Entry entry = read(location).getFirst();
             int place = placeOf(partitionKey, id, entry);
-            if (place >= 0) {
+            if (place >= 0 && endsSearch.test(entry)) {
                 return Optional.of(new EventLocation(entry, place));
             }
         }

@@ -101,6 +101,11 @@ public final class GuardedLogReader implements LogReader {
     }
 
     @Override
+    public List<String> keysOfEvent(UUID id, long lastIndex) {
+        return query(() -> reader.keysOfEvent(id, lastIndex));
+    }
+
+    @Override
     public Search.Page search(Search search, long lastIndex, int bytesMax) {
         return query(() -> reader.search(search, lastIndex, bytesMax));
     }

@@ -29,6 +29,7 @@ import io.ridgeline.storage.postgres.table.LogTable.Row;
 import io.ridgeline.storage.postgres.table.LogTable.StreamPlace;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -244,11 +245,28 @@ record PostgresLogReader(
         return find(null, id, lastIndex);
     }
 
+    @Override
+    public List<String> keysOfEvent(UUID id, long lastIndex) {
+        Set<String> keys = new LinkedHashSet<>(recent.keysOfEvent(id, lastIndex));
+        Optional<EventLocation> found =
+                recent.hasWholeLog() ? Optional.empty() : findStored(null, id, lastIndex);
+        for (; found.isPresent(); found = findStored(null, id, found.get().entry().index() - 1)) {
+            keys.add(found.get().entry().transaction().partitionKey());
+        }
+        return List.copyOf(keys);
+    }
+
     private Optional<EventLocation> find(@Nullable String partitionKey, UUID id, long lastIndex) {
         Optional<EventLocation> known = recent.event(partitionKey, id, lastIndex);
         if (known.isPresent() || recent.hasWholeLog()) {
             return known;
         }
+        return findStored(partitionKey, id, lastIndex);
+    }
+
+    /// {@return the last matching event in the database}
+    private Optional<EventLocation> findStored(
+            @Nullable String partitionKey, UUID id, long lastIndex) {
         Optional<Row> row =
                 database.run(connection -> {
                     long index =

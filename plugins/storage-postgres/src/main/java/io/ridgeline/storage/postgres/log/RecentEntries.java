@@ -152,6 +152,15 @@ final class RecentEntries {
         return firstIndex == 1;
     }
 
+    /// {@return the partition keys of the events with an id}
+    synchronized List<String> keysOfEvent(UUID id, long lastIndex) {
+        return ids.getOrDefault(id, List.of()).stream()
+                .map(EventLocation::entry)
+                .filter(entry -> entry.index() <= lastIndex)
+                .map(entry -> entry.transaction().partitionKey())
+                .toList();
+    }
+
     /// {@return the position of an entry; null if it is not in memory}
     synchronized @Nullable LogPosition position(long index) {
         return contains(index) ? get(index).position() : null;

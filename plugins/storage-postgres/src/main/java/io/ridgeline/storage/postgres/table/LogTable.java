@@ -356,7 +356,13 @@ public final class LogTable {
         String sql = "SELECT index FROM event WHERE id = ? AND partition = ? AND index <= ?";
         return partitionKey == null
                 ? SqlQueries.number(
-                        connection, -1, sql + " LIMIT 1", id, partition.value(), lastIndex)
+                        connection,
+                        -1, // An expression, so that the planner searches by id instead of walking
+                        // the log.
+                        sql + " ORDER BY index + 0 DESC LIMIT 1",
+                        id,
+                        partition.value(),
+                        lastIndex)
                 : SqlQueries.number(
                         connection,
                         -1,
