@@ -1,6 +1,7 @@
 package io.ridgeline.admin;
 
 import io.ridgeline.client.ClusterHealth;
+import io.ridgeline.client.Erasures;
 import io.ridgeline.client.Groups;
 import io.ridgeline.client.Operations;
 import io.ridgeline.client.QuorumRecovery;
@@ -31,6 +32,10 @@ public final class OperationContext {
 
     Operations operations() {
         return client.operations();
+    }
+
+    Erasures erasures() {
+        return client.erasures();
     }
 
     Groups groups() {

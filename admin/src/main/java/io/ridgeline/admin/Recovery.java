@@ -6,6 +6,7 @@ import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.RecoveryPlan;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The last resort for partitions that have lost their quorum: continues each with one log.
@@ -81,7 +82,11 @@ public record Recovery(RecoveryPlan plan, boolean dryRun) implements OperationRe
 
     @Override
     public List<String> details() {
-        return plan.steps().stream().map(Recovery::describe).toList();
+        return Stream.concat(
+                        plan.steps().stream().map(Recovery::describe),
+                        Stream.of(
+                                "Lost erasures, trims and tombstones are undone, so their events can be read again. Repeat the recent ones"))
+                .toList();
     }
 
     @Override

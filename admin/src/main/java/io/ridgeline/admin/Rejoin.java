@@ -2,13 +2,19 @@ package io.ridgeline.admin;
 
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.RecordedEvent;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /// Deletes the replicas of a node that were fenced by a recovery, so that it copies them anew.
 ///
 /// @param events the number of exported events
-public record Rejoin(String node, List<Integer> partitions, long events, boolean rejoined)
+public record Rejoin(
+        String node,
+        List<Integer> partitions,
+        long events,
+        UndoneErasures erasures,
+        boolean rejoined)
         implements OperationResult {
     /// {@return the rejoin of a node, which has not run yet}
     ///
@@ -20,7 +26,8 @@ public record Rejoin(String node, List<Integer> partitions, long events, boolean
                     "nothing was changed: %s does not answer, or is not fenced there; see 'ridgeline status'"
                             .formatted(node));
         }
-        return new Rejoin(node, partitions.isEmpty() ? fenced : partitions, 0, false);
+        List<Integer> chosen = partitions.isEmpty() ? fenced : partitions;
+        return new Rejoin(node, chosen, 0, UndoneErasures.read(context, node, chosen), false);
     }
 
     /// Reads the events that only these replicas have.
@@ -29,15 +36,20 @@ public record Rejoin(String node, List<Integer> partitions, long events, boolean
         for (int partition : partitions) {
             exported += context.recovery().export(partition, node, sink);
         }
-        return new Rejoin(node, partitions, exported, false);
+        return new Rejoin(node, partitions, exported, erasures, false);
     }
 
-    /// Deletes the replicas, also with events that were not exported.
+    /// Repeats the erasures of the replicas, and deletes them, also with events that were not
+    /// exported.
     public Rejoin run(OperationContext context) {
         if (!context.dryRun()) {
-            partitions.forEach(partition -> context.recovery().rejoin(partition, node));
+            erasures.repeatAround(
+                    context,
+                    () ->
+                            partitions.forEach(
+                                    partition -> context.recovery().rejoin(partition, node)));
         }
-        return new Rejoin(node, partitions, events, !context.dryRun());
+        return new Rejoin(node, partitions, events, erasures, !context.dryRun());
     }
 
     /// Deletes the replicas, unless they have the last copy of an event.
@@ -54,10 +66,19 @@ public record Rejoin(String node, List<Integer> partitions, long events, boolean
     @Override
     public String describe() {
         String names = PartitionNumbers.format(partitions);
-        return rejoined
-                ? "%s has deleted its old replicas of %s".formatted(node, names)
-                : "%s would export %,d events, and delete its replicas of %s"
-                        .formatted(node, events, names);
+        List<String> parts = new ArrayList<>();
+        parts.add(
+                rejoined
+                        ? "%s has deleted its old replicas of %s".formatted(node, names)
+                        : "%s would export %,d events, and delete its replicas of %s"
+                                .formatted(node, events, names));
+        if (!erasures.events().isEmpty()) {
+            parts.add(
+                    "the erasure of %,d events, which the recovery had given up, %s repeated"
+                            .formatted(erasures.events().size(), rejoined ? "is" : "would be"));
+        }
+        parts.addAll(erasures.unread());
+        return String.join("; ", parts);
     }
 
     @Override
@@ -66,6 +87,8 @@ public record Rejoin(String node, List<Integer> partitions, long events, boolean
                 .put("rejoined", rejoined)
                 .put("node", node)
                 .put("partitions", partitions, Integer::toUnsignedLong)
-                .put("exportedEvents", events);
+                .put("exportedEvents", events)
+                .put("erasedEvents", erasures.events().size())
+                .put("uncheckedErasures", erasures.unread());
     }
 }

@@ -12,7 +12,7 @@ final class AggregateCache<S> {
     private final int sizeMax;
 
     /// Least recently used first.
-    private final Map<Source, Aggregate<S>> aggregates = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Source, KnownAggregate<S>> aggregates = new LinkedHashMap<>(16, 0.75f, true);
 
     private final Map<Source, StreamLock> locks = new ConcurrentHashMap<>();
 
@@ -23,15 +23,19 @@ final class AggregateCache<S> {
         this.sizeMax = sizeMax;
     }
 
-    synchronized @Nullable Aggregate<S> get(Source stream) {
+    synchronized @Nullable KnownAggregate<S> get(Source stream) {
         return aggregates.get(stream);
     }
 
-    synchronized void put(Source stream, Aggregate<S> aggregate) {
+    synchronized void put(Source stream, KnownAggregate<S> aggregate) {
         aggregates.put(stream, aggregate);
         if (aggregates.size() > sizeMax) {
             aggregates.remove(aggregates.keySet().iterator().next());
         }
+    }
+
+    synchronized void remove(Source stream) {
+        aggregates.remove(stream);
     }
 
     synchronized void clear() {

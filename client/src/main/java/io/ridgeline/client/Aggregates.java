@@ -1,5 +1,7 @@
 package io.ridgeline.client;
 
+import io.ridgeline.api.v1.GetBoundsResponse;
+import io.ridgeline.client.KnownAggregate.Revision;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -19,8 +21,9 @@ import java.util.function.Function;
 ///
 /// The states that were used last stay in memory, so a command on one of them takes a single round
 /// trip. An outdated state does no harm: its append conflicts, and a refusal counts only after a
-/// linearizable read has found no newer events. However, the cache does not notice changes of past
-/// events, such as a skipped event or a restore: [#clearCache] then.
+/// linearizable read has found no newer events. The next command or load also notices an erasure,
+/// and reads the stream again. A trim or a skipped event is noticed by a load or a refusal, but not
+/// by a command that appends. After a restore, call [#clearCache].
 ///
 /// Thread-safe; keep one for the whole application. Its commands on the same stream run one after
 /// the other, so they do not conflict with each other. All methods block.
@@ -34,6 +37,7 @@ public final class Aggregates<S> {
     private final BiFunction<S, RecordedEvent, S> evolve;
     private final int attemptsMax;
     private final boolean allowsTrimmed;
+    private final boolean refusesPlaceholders;
     private final AggregateCache<S> cache;
 
     private Aggregates(Builder<S> builder) {
@@ -42,6 +46,7 @@ public final class Aggregates<S> {
         evolve = builder.evolve;
         attemptsMax = builder.attemptsMax;
         allowsTrimmed = builder.allowsTrimmed;
+        refusesPlaceholders = builder.refusesPlaceholders;
         cache = new AggregateCache<>(builder.cacheSize);
     }
 
@@ -66,8 +71,11 @@ public final class Aggregates<S> {
         return cache.exclusively(
                 source,
                 () -> {
-                    Aggregate<S> cached = cache.get(source);
-                    return cached == null ? catchUp(source, empty) : latest(source, cached);
+                    KnownAggregate<S> cached = cache.get(source);
+                    return (cached == null
+                                    ? catchUp(source, emptyAt(Revision.NONE))
+                                    : latest(source, cached))
+                            .aggregate();
                 });
     }
 
@@ -109,8 +117,9 @@ public final class Aggregates<S> {
     }
 
     private CommandResult<S> run(Source.OneStream source, Function<S, List<EventData>> decide) {
-        Aggregate<S> cached = cache.get(source);
-        Aggregate<S> seen = cached == null ? read(source, empty, false) : cached;
+        KnownAggregate<S> cached = cache.get(source);
+        KnownAggregate<S> seen =
+                cached == null ? read(source, emptyAt(Revision.NONE), false) : cached;
         boolean isLatest = false;
         for (int attempt = 1; ; ) {
             List<EventData> events = List.of();
@@ -122,31 +131,48 @@ public final class Aggregates<S> {
             }
             if (events.isEmpty()) {
                 // No append checks the version of this decision.
-                Aggregate<S> latest = isLatest ? seen : latest(source, seen);
-                if (latest.version() == seen.version()) {
+                KnownAggregate<S> latest = isLatest ? seen : latest(source, seen);
+                if (latest.version() == seen.version()
+                        && latest.revision().equals(seen.revision())) {
                     if (refusal != null) {
                         throw refusal;
                     }
-                    return new CommandResult<>(latest, List.of(), Optional.empty());
+                    return new CommandResult<>(latest.aggregate(), List.of(), Optional.empty());
                 }
                 seen = latest;
             } else {
                 try {
                     return append(source, seen, events);
                 } catch (VersionConflictException e) {
-                    seen = afterConflict(source, seen, e, attempt++);
+                    if (e.outcome() == Outcome.UNKNOWN) {
+                        throw e;
+                    }
+                    // The other condition is that on the notices of erasures.
+                    seen =
+                            e.stream().equals(source.stream())
+                                    ? afterConflict(source, seen, e, attempt++)
+                                    : reloadAfterErasure(source, e.currentVersion() + 1);
                 }
             }
             isLatest = true;
         }
     }
 
-    private Aggregate<S> afterConflict(
+    private KnownAggregate<S> reloadAfterErasure(Source.OneStream source, long notices) {
+        cache.remove(source);
+        return catchUp(source, emptyAt(new Revision(0, notices, 0)));
+    }
+
+    private KnownAggregate<S> emptyAt(Revision revision) {
+        return new KnownAggregate<>(empty, revision);
+    }
+
+    private KnownAggregate<S> afterConflict(
             Source.OneStream source,
-            Aggregate<S> seen,
+            KnownAggregate<S> seen,
             VersionConflictException conflict,
             int attempt) {
-        if (attempt == attemptsMax || conflict.outcome() == Outcome.UNKNOWN) {
+        if (attempt == attemptsMax) {
             throw conflict;
         }
         if (attempt > 1) {
@@ -162,18 +188,20 @@ public final class Aggregates<S> {
     }
 
     private CommandResult<S> append(
-            Source.OneStream source, Aggregate<S> seen, List<EventData> events) {
+            Source.OneStream source, KnownAggregate<S> seen, List<EventData> events) {
         Append append =
                 client.append(source.stream())
                         .partitionKey(source.partitionKey())
-                        .expect(Expect.version(seen.version()));
+                        .expect(Expect.version(seen.version()))
+                        .expectErasureNotices(seen.revision().erasureNotices());
         Instant now = Instant.now();
         events.forEach(event ->
                 append.event(event.createdMicros() == null ? event.withCreated(now) : event));
         AppendResult result = append.send();
         if (result.isDuplicate() && result.lastVersion() - events.size() != seen.version()) {
             // An earlier call has appended these ids, at other versions.
-            return new CommandResult<>(latest(source, seen), List.of(), Optional.of(result));
+            return new CommandResult<>(
+                    latest(source, seen).aggregate(), List.of(), Optional.of(result));
         }
         List<RecordedEvent> recorded = AppendedEvents.of(source, append.events(), result);
         S state = seen.state();
@@ -184,61 +212,53 @@ public final class Aggregates<S> {
         // The times of a duplicate are those of the attempt that took effect, which may be of
         // another call.
         if (!result.isDuplicate()) {
-            cache.put(source, changed);
+            cache.put(source, new KnownAggregate<>(changed, seen.revision()));
         }
         return new CommandResult<>(changed, recorded, Optional.of(result));
     }
 
     /// {@return the state after all acknowledged events} Takes one round trip if the known state is
     /// behind.
-    private Aggregate<S> catchUp(Source.OneStream source, Aggregate<S> known) {
-        Aggregate<S> read = read(source, known, true);
+    private KnownAggregate<S> catchUp(Source.OneStream source, KnownAggregate<S> known) {
+        KnownAggregate<S> read = read(source, known, true);
         return read.version() > known.version() ? read : latest(source, known);
     }
 
     /// {@return the state after all acknowledged events} Takes one round trip if that is the known
     /// state.
-    private Aggregate<S> latest(Source.OneStream source, Aggregate<S> known) {
-        StreamRange range = client.range(source.stream(), source.partitionKey());
-        if (range.lastVersion() == known.version()) {
-            return known;
-        }
+    private KnownAggregate<S> latest(Source.OneStream source, KnownAggregate<S> known) {
+        GetBoundsResponse bounds = client.bounds(source);
+        long lastVersion = bounds.getNextVersion() - 1;
+        Revision revision = known.revision().updated(bounds);
         // A stream is shorter than its state only after a restore or a last-resort repair.
-        Aggregate<S> start = range.lastVersion() < known.version() ? empty : known;
-        long trimmedUpTo = range.firstVersion() - 1;
-        if (trimmedUpTo > start.version()) {
-            requireTrimsAllowed(source, start.version() + 1, trimmedUpTo);
-            start = new Aggregate<>(start.state(), trimmedUpTo);
+        if (lastVersion < known.version() || !revision.equals(known.revision())) {
+            cache.remove(source);
+            return read(source, emptyAt(revision), false);
         }
-        // The client's reads include the end of the range from now on.
-        return read(source, start, false);
+        // The client's reads include the end of the bounds from now on.
+        return lastVersion == known.version() ? known : read(source, known, false);
     }
 
-    private Aggregate<S> read(Source.OneStream source, Aggregate<S> known, boolean linearizable) {
-        Read read = client.read(source).from(known.version() + 1);
+    private KnownAggregate<S> read(
+            Source.OneStream source, KnownAggregate<S> known, boolean linearizable) {
+        StreamHistory history =
+                new StreamHistory(client, source).from(known.version() + 1).unchecked(linearizable);
+        if (allowsTrimmed) {
+            history.allowTrimmed();
+        }
+        if (refusesPlaceholders) {
+            history.refusePlaceholders();
+        }
+        history.passTrimmed(known.revision().firstVersion());
         S state = known.state();
-        long version = known.version();
-        try (EventIterator events = (linearizable ? read.linearizable() : read).iterator()) {
-            while (events.hasNext()) {
-                RecordedEvent event = events.next();
-                if (event.version() > version + 1) {
-                    requireTrimsAllowed(source, version + 1, event.version() - 1);
-                }
-                state = event.isSkipped() ? state : evolve.apply(state, event);
-                version = event.version();
-            }
+        while (history.hasNext()) {
+            state = evolve.apply(state, history.next());
         }
-        Aggregate<S> aggregate = new Aggregate<>(state, version);
-        cache.put(source, aggregate);
-        return aggregate;
-    }
-
-    private void requireTrimsAllowed(Source.OneStream source, long first, long last) {
-        if (!allowsTrimmed) {
-            throw new IllegalStateException(
-                    "a trim has deleted versions %d to %d of stream %s; call allowTrimmed() if the later events are enough for its state"
-                            .formatted(first, last, source.stream()));
-        }
+        KnownAggregate<S> read =
+                new KnownAggregate<>(
+                        new Aggregate<>(state, history.lastVersion()), known.revision());
+        cache.put(source, read);
+        return read;
     }
 
     /// Builds [Aggregates].
@@ -251,6 +271,7 @@ public final class Aggregates<S> {
         private int cacheSize = 10_000;
         private int attemptsMax = 20;
         private boolean allowsTrimmed;
+        private boolean refusesPlaceholders;
 
         Builder(RidgelineClient client, S initial, BiFunction<S, RecordedEvent, S> evolve) {
             this.client = client;
@@ -285,6 +306,13 @@ public final class Aggregates<S> {
         /// up to an event with their whole state. Otherwise, a stream that lacks events is refused.
         public Builder<S> allowTrimmed() {
             allowsTrimmed = true;
+            return this;
+        }
+
+        /// Refuses a stream with a skipped or erased event, with a [MissingEventsException].
+        /// Otherwise, states are built without such events.
+        public Builder<S> refusePlaceholders() {
+            refusesPlaceholders = true;
             return this;
         }
 

@@ -55,6 +55,7 @@ public final class Append {
     private @Nullable Duration timeout;
     private String traceparent = "";
     private long afterOrdinal;
+    private long erasureNotices = -1;
     private io.ridgeline.api.v1.@Nullable Trim trim;
 
     Append(RidgelineClient client, String stream) {
@@ -119,6 +120,12 @@ public final class Append {
             condition.getAfterBuilder().setKeyHash(queried.keyHash());
         }
         queries.add(condition.build());
+        return this;
+    }
+
+    /// Adds the condition that the first stream has a number of notices of erasures.
+    Append expectErasureNotices(long count) {
+        erasureNotices = count;
         return this;
     }
 
@@ -243,6 +250,9 @@ public final class Append {
     /// {@return whether a conflict on the stream can never go away, so that no copy of this
     /// transaction that is still on its way can take effect}
     boolean isLastingConflict(String conflicting, long currentVersion) {
+        if (erasureNotices >= 0 && conflicting.equals("$erased/" + firstStream)) {
+            return currentVersion >= erasureNotices;
+        }
         Expect expect = conditions.getOrDefault(conflicting, Expect.any());
         return expect instanceof Expect.NoStream
                 || (expect instanceof Expect.Version exact && currentVersion > exact.lastVersion());
@@ -314,6 +324,9 @@ public final class Append {
         queries.forEach(query -> request.addConditionsBuilder().setNoMatch(query));
         if (trim != null) {
             request.setTrim(trim);
+        }
+        if (erasureNotices >= 0) {
+            request.setErasureNotices(erasureNotices);
         }
         return request.build();
     }

@@ -2,12 +2,18 @@ package io.ridgeline.client;
 
 import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.EraseRequest;
+import io.ridgeline.api.v1.EventKeys;
 import io.ridgeline.client.internal.Utf8;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.UUID;
 
 /// The events whose data, metadata and tags [Erasures#erase] destroys. Immutable.
 public final class Erase {
+    private static final int REQUEST_EVENTS_MAX = 1_000;
+
     private final EraseRequest request;
 
     private Erase(EraseRequest.Builder request) {
@@ -36,11 +42,46 @@ public final class Erase {
 
     /// {@return the events with an id, under any partition key}
     public static Erase event(UUID id) {
-        ByteBuffer bytes =
+        return new Erase(EraseRequest.newBuilder().setEventId(bytes(id)));
+    }
+
+    /// {@return exactly these events, of which there may be any number}
+    public static Erase events(Collection<EventKey> events) {
+        EventKeys.Builder keys = EventKeys.newBuilder();
+        events.forEach(each ->
+                keys.addKeysBuilder()
+                        .setPartitionKey(Utf8.checked(each.partitionKey()))
+                        .setId(bytes(each.id())));
+        return new Erase(EraseRequest.newBuilder().setEvents(keys));
+    }
+
+    private static ByteString bytes(UUID id) {
+        return ByteString.copyFrom(
                 ByteBuffer.allocate(2 * Long.BYTES)
                         .putLong(id.getMostSignificantBits())
-                        .putLong(id.getLeastSignificantBits());
-        return new Erase(EraseRequest.newBuilder().setEventId(ByteString.copyFrom(bytes.array())));
+                        .putLong(id.getLeastSignificantBits())
+                        .array());
+    }
+
+    /// {@return the same selection as a request with an id} Every repeat of it covers only the
+    /// events from before the first [Erasures#erase], so it completes that one, and leaves newer
+    /// events alone. With another selection, the id fails with [ErrorCode#EVENT_ID_CONFLICT]. Nodes
+    /// ignore it until the upgrade to log version 7 is finished.
+    ///
+    /// @param id 1 to 1,024 bytes. Prefer a random UUID: with the id and a node's files, one can
+    ///   test guesses of an erased tag
+    /// @throws IllegalArgumentException if it is empty
+    public Erase withId(String id) {
+        if (id.isEmpty()) {
+            throw new IllegalArgumentException("the id of an erasure is empty");
+        }
+        return new Erase(request.toBuilder().setRequestId(Utf8.checked(id)));
+    }
+
+    /// {@return the same selection without the snapshots that the adapters keep of its streams} Use
+    /// it only if they cannot contain the erased content.
+    public Erase keepingSnapshots() {
+        return new Erase(request.toBuilder().setKeepSnapshots(true));
     }
 
     /// {@return the same stream, tag or id under one partition key}
@@ -48,7 +89,31 @@ public final class Erase {
         return new Erase(request.toBuilder().setPartitionKey(Utf8.checked(partitionKey)));
     }
 
-    EraseRequest toRequest(boolean dryRun) {
-        return request.toBuilder().setDryRun(dryRun).build();
+    /// {@return one request, or as many as a list of events needs}
+    List<EraseRequest> toRequests(boolean dryRun) {
+        EraseRequest.Builder next = request.toBuilder().setDryRun(dryRun);
+        if (!request.hasEvents()) {
+            // The client's own retries must not reach newer events either.
+            return List.of(
+                    (dryRun || !next.getRequestId().isEmpty()
+                                    ? next
+                                    : next.setRequestId(UUID.randomUUID().toString()))
+                            .build());
+        }
+        List<EventKeys.Key> keys = request.getEvents().getKeysList();
+        List<EraseRequest> requests = new ArrayList<>();
+        for (int from = 0; from < keys.size(); from += REQUEST_EVENTS_MAX) {
+            requests.add(
+                    next.setEvents(
+                                    EventKeys.newBuilder()
+                                            .addAllKeys(
+                                                    keys.subList(
+                                                            from,
+                                                            Math.min(
+                                                                    keys.size(),
+                                                                    from + REQUEST_EVENTS_MAX))))
+                            .build());
+        }
+        return requests;
     }
 }

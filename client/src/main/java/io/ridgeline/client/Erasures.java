@@ -1,5 +1,6 @@
 package io.ridgeline.client;
 
+import io.ridgeline.api.v1.EraseRequest;
 import io.ridgeline.api.v1.EraseResponse;
 import io.ridgeline.api.v1.ErasureGrpc;
 import io.ridgeline.api.v1.GetErasureReceiptRequest;
@@ -7,8 +8,8 @@ import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.NodeSelector;
 import io.ridgeline.client.internal.Nodes;
 import io.ridgeline.client.internal.UnaryCalls;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Destroys the content of events for good, on all replicas. To free space, a [Trim] is much
 /// cheaper. Thread-safe.
@@ -33,40 +34,58 @@ public final class Erasures {
     /// stream has a [notice][RecordedEvent#isErasureNotice]. The replicas destroy the content in
     /// the background; the [#receipt] tells when they are finished. After an exception, some of the
     /// events may be erased: call it again.
+    ///
+    /// It also erases the snapshots that the adapters keep of the affected streams.
     public EraseResult erase(Erase events) {
-        long count = 0;
-        long streams = 0;
-        Set<String> examples = new LinkedHashSet<>();
-        EraseResponse response;
-        do {
-            response =
-                    RidgelineException.await(
-                            calls.command(
-                                    ErasureGrpc.getEraseMethod(),
-                                    events.toRequest(false),
-                                    NodeSelector.any(nodes, false)),
-                            Failure.of(
-                                    ErrorCode.CANCELLED,
-                                    Outcome.UNKNOWN,
-                                    "interrupted while waiting"));
-            count += response.getEvents();
-            streams += response.getStreams();
-            examples.addAll(response.getExampleStreamsList());
-        } while (response.getHasMore());
+        List<EraseResponse> responses = new ArrayList<>();
+        for (EraseRequest request : events.toRequests(false)) {
+            EraseResponse response;
+            do {
+                response =
+                        RidgelineException.await(
+                                calls.command(
+                                        ErasureGrpc.getEraseMethod(),
+                                        request,
+                                        NodeSelector.any(nodes, false)),
+                                Failure.of(
+                                        ErrorCode.CANCELLED,
+                                        Outcome.UNKNOWN,
+                                        "interrupted while waiting"));
+                responses.add(response);
+            } while (response.getHasMore());
+        }
+        return sum(responses, false);
+    }
+
+    private static EraseResult sum(List<EraseResponse> responses, boolean isLowerBound) {
         return new EraseResult(
-                count, streams, examples.stream().limit(EXAMPLES_MAX).toList(), false);
+                responses.stream().mapToLong(EraseResponse::getEvents).sum(),
+                responses.stream().mapToLong(EraseResponse::getStreams).sum(),
+                responses.stream()
+                        .flatMap(each -> each.getExampleStreamsList().stream())
+                        .distinct()
+                        .limit(EXAMPLES_MAX)
+                        .toList(),
+                isLowerBound);
     }
 
     /// {@return the events that [#erase] would erase now} Changes nothing.
     public EraseResult preview(Erase events) {
-        EraseResponse response =
-                RidgelineClient.await(
-                        calls.askAny(ErasureGrpc.getEraseMethod(), events.toRequest(true)));
-        return new EraseResult(
-                response.getEvents(),
-                response.getStreams(),
-                response.getExampleStreamsList(),
-                response.getHasMore());
+        List<EraseResponse> responses = events.toRequests(true).stream().map(this::ask).toList();
+        return sum(responses, responses.stream().anyMatch(EraseResponse::getHasMore));
+    }
+
+    private EraseResponse ask(EraseRequest dryRun) {
+        return RidgelineClient.await(calls.askAny(ErasureGrpc.getEraseMethod(), dryRun));
+    }
+
+    /// {@return whether a new search finds nothing left to erase, and every node has destroyed the
+    /// content} Unlike the [#receipt] alone, this notices an erasure that was interrupted, or that
+    /// a recovery has undone.
+    ///
+    /// @param events with the [id][Erase#withId] of the erasure, or else newer events count, too
+    public boolean isFinished(Erase events) {
+        return preview(events).events() == 0 && receipt().isFinished();
     }
 
     /// {@return how far each node has got with all erasures so far} The role `operator` may ask,

@@ -1,6 +1,7 @@
 package io.ridgeline.client;
 
 import io.ridgeline.api.v1.AdminGrpc;
+import io.ridgeline.api.v1.EventKeys;
 import io.ridgeline.api.v1.ExportReplicaRequest;
 import io.ridgeline.api.v1.ExportReplicaResponse;
 import io.ridgeline.api.v1.Fork;
@@ -10,7 +11,9 @@ import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.api.v1.RecoverPartitionRequest;
 import io.ridgeline.api.v1.RecoverPartitionResponse;
 import io.ridgeline.api.v1.RejoinPartitionRequest;
+import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.UnaryCalls;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -24,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -218,6 +222,45 @@ public final class QuorumRecovery {
             page = page(partition, node, page.get(page.size() - 1).sequence() + 1);
         }
         return count;
+    }
+
+    /// Reads the erasures that a fenced replica has after the fork. The recovery may have undone
+    /// them, so pass the result to [Erase#events] before the [#rejoin]. Needs the role `admin`.
+    ///
+    /// @param partition the number of the partition
+    /// @param node the node of the replica
+    /// @return the events that they name
+    public List<EventKey> erasedEvents(int partition, String node) {
+        List<EventKey> events = new ArrayList<>();
+        if (partition < 0) {
+            return events;
+        }
+        ExportReplicaRequest.Builder request =
+                ExportReplicaRequest.newBuilder()
+                        .setPartition(partition)
+                        .setNode(node)
+                        .setErasures(true)
+                        .setFromSequence(lastSharedSequence(partition, node) + 1);
+        do {
+            ExportReplicaResponse page =
+                    RidgelineClient.await(
+                            unaryCalls.commandAt(
+                                    node, AdminGrpc.getExportReplicaMethod(), request.build()));
+            if (!page.hasErased()) {
+                throw RidgelineException.of(
+                        Failure.of(
+                                ErrorCode.UPGRADE_REQUIRED,
+                                Outcome.NOTHING_HAPPENED,
+                                node + " runs a release that cannot list its erasures"));
+            }
+            for (EventKeys.Key each : page.getErased().getKeysList()) {
+                ByteBuffer id = each.getId().asReadOnlyByteBuffer();
+                events.add(
+                        new EventKey(each.getPartitionKey(), new UUID(id.getLong(), id.getLong())));
+            }
+            request.setFromSequence(page.getNextSequence());
+        } while (request.getFromSequence() > 0);
+        return events;
     }
 
     private long lastSharedSequence(int partition, String node) {

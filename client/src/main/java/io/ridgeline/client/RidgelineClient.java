@@ -10,6 +10,7 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.ridgeline.api.v1.AdminGrpc;
+import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.ListStreamsRequest;
@@ -265,6 +266,17 @@ public final class RidgelineClient implements AutoCloseable {
         return new Bounds(this, feeds).range(Source.stream(stream, partitionKey));
     }
 
+    /// {@return a read of all events of a stream, which fails if some are missing}
+    ///
+    /// @param partitionKey the key that it was written with; empty for the stream
+    public StreamHistory history(String stream, String partitionKey) {
+        return new StreamHistory(this, (Source.OneStream) Source.stream(stream, partitionKey));
+    }
+
+    GetBoundsResponse bounds(Source source) {
+        return new Bounds(this, feeds).of(source);
+    }
+
     /// {@return whether a stream has a [tombstone][Trim#tombstone] that was acknowledged before}
     ///
     /// @param partitionKey the key that it was written with; empty for the stream
@@ -288,7 +300,8 @@ public final class RidgelineClient implements AutoCloseable {
         return new Bounds(this, feeds).positionAt(source, time);
     }
 
-    /// Finds an event by its id in all partitions.
+    /// Finds an event by its id in all partitions. Fails with [ErrorCode#INVALID_REQUEST] if it
+    /// finds the id under several partition keys.
     ///
     /// @param id its id
     public Optional<RecordedEvent> get(UUID id) {

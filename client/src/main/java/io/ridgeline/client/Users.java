@@ -3,6 +3,7 @@ package io.ridgeline.client;
 import io.grpc.MethodDescriptor;
 import io.ridgeline.api.v1.AddUserRequest;
 import io.ridgeline.api.v1.ListUsersRequest;
+import io.ridgeline.api.v1.ListUsersResponse;
 import io.ridgeline.api.v1.RemoveUserRequest;
 import io.ridgeline.api.v1.RotateTokenRequest;
 import io.ridgeline.api.v1.UserChange;
@@ -52,6 +53,32 @@ public final class Users {
                                 UsersGrpc.getListUsersMethod(),
                                 ListUsersRequest.getDefaultInstance()))
                 .getUsersList();
+    }
+
+    /// {@return the users that commands manage, with the hashes of their tokens, for a backup}
+    public List<AddUserRequest> definitions() {
+        ListUsersResponse response =
+                RidgelineClient.await(
+                        calls.askAny(
+                                UsersGrpc.getListUsersMethod(),
+                                ListUsersRequest.newBuilder().setWithDefinitions(true).build()));
+        if (response.getDefinitionsCount() == 0
+                && !response.getUsersList().stream().allMatch(UserInfo::getFromFile)) {
+            throw RidgelineException.of(
+                    Failure.of(
+                            ErrorCode.UPGRADE_REQUIRED,
+                            Outcome.NOTHING_HAPPENED,
+                            "the node runs a release that cannot save its users; upgrade it"));
+        }
+        return response.getDefinitionsList();
+    }
+
+    /// Adds a user of another cluster, whose token stays valid.
+    ///
+    /// @param definition from [#definitions]
+    /// @return the nodes on which it has taken effect
+    public UserChange restore(AddUserRequest definition) {
+        return change(UsersGrpc.getAddUserMethod(), definition);
     }
 
     /// Adds a user.

@@ -7,6 +7,7 @@ import io.ridgeline.client.Aggregate;
 import io.ridgeline.client.Aggregates;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.CommandResult;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.QueryResult;
@@ -268,6 +269,31 @@ class CommandLoopIT {
 
             assertThat(one.execute(stream, add(1)).aggregate().state()).isEqualTo(2);
             assertThat(evolved).containsExactly(0L, 0L, 1L);
+        }
+
+        @Test
+        void decideWithoutErasedEventsWhetherOrNotTheyWereCached() {
+            addElsewhere(100);
+            Aggregates<Integer> loading = sums(client).build();
+            Aggregates<Integer> refusing = sums(client).build();
+            List.of(sums, loading, refusing).forEach(each -> each.load(stream));
+            other.erasures().erase(Erase.stream(stream));
+
+            assertThat(loading.load(stream)).isEqualTo(new Aggregate<>(0, 0));
+            assertThatThrownBy(() -> refusing.execute(stream, add(-200))).hasMessage("only 0");
+            assertThat(sums.execute(stream, add(1)).aggregate()).isEqualTo(new Aggregate<>(1, 1));
+            assertThat(sums(client).attemptsMax(1).build().execute(stream, add(1)).aggregate())
+                    .isEqualTo(new Aggregate<>(2, 2));
+            assertThatThrownBy(() -> sums(client).refusePlaceholders().build().load(stream))
+                    .hasMessageContaining("is erased");
+        }
+
+        @Test
+        void loadWithoutEventsThatWereTrimmedSinceTheyWereCached() {
+            Aggregates<Integer> lenient = sums(client).allowTrimmed().build();
+            lenient.execute(stream, add(5));
+            other.trim(stream).keepLast(0).send();
+            assertThat(lenient.load(stream)).isEqualTo(new Aggregate<>(0, 0));
         }
 
         @Test

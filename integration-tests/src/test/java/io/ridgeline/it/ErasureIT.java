@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.EraseRequest;
 import io.ridgeline.api.v1.ErasureGrpc;
+import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.client.Append;
@@ -19,7 +20,9 @@ import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.ParkedSelection;
 import io.ridgeline.client.ParkedStream;
+import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RecoveryPlan;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
@@ -494,6 +497,159 @@ class ErasureIT {
                     .isEqualTo(8);
             until(() -> assertThat(other.erasures().receipt().isFinished()).isTrue());
             assertThat(ByteSearch.inFiles(two.disk(1), "LEFT")).isEmpty();
+        }
+    }
+
+    @Test
+    void anIdUnderSeveralKeysIsErasedUnderAllAndAmbiguousForALookup() {
+        EventData event = marked("twin");
+        List<String> keys = List.of("twin-1", "twin-2", "twin-3");
+        keys.forEach(key -> client.append(key).event(event).send());
+
+        assertThat(client.erasures().erase(Erase.event(event.id())).events()).isEqualTo(3);
+        assertThat(keys).flatMap(this::erased).containsOnly(true);
+        assertThatThrownBy(() -> client.get(event.id())).hasMessageContaining("both have an event");
+        keys.subList(0, 2).forEach(key -> client.trim(key).keepLast(0).send());
+        assertThat(client.get(event.id()).map(RecordedEvent::stream)).contains("twin-3");
+    }
+
+    @Test
+    void aRequestCoversOnlyTheEventsBeforeItsFirstCall() {
+        client.append("returning").event(marked("x")).send();
+        String id =
+                cli().json("erase", "--stream", "returning", "--yes", "--wait", "--timeout", "60s")
+                        .get("id")
+                        .asText();
+        client.append("returning").event(marked("x")).send();
+        Erase request = Erase.stream("returning").withId(id);
+
+        assertThat(client.erasures().erase(request).events()).isZero();
+        until(() -> assertThat(client.erasures().isFinished(request)).isTrue());
+        Outcome withoutId = cli().run("erase", "--stream", "returning", "--receipt");
+        assertThat(withoutId.exit()).isOne();
+        assertThat(withoutId.out()).contains("NOT FINISHED: 1 selected");
+        assertThatThrownBy(() -> client.erasures().erase(Erase.key("returning").withId(id)))
+                .hasMessageContaining("another selection");
+        assertThat(erased("returning")).containsExactly(true, false);
+        assertThat(read(Source.all())).noneMatch(event -> event.stream().startsWith("$erasure"));
+    }
+
+    @Test
+    void aStreamThatIsOnlyNamedLikeSnapshotsOrLikeAnAggregateErasesNoSnapshot() {
+        client.append("shop/7").partitionKey("shop").event(marked("x")).send();
+        client.append("shop/7").event(marked("x")).send();
+        client.append("shop-snapshots/7")
+                .event(marked("x"))
+                .event(marked("x").withTag("axon-sequence", "0"))
+                .send();
+        client.erasures().erase(Erase.stream("shop/7"));
+        client.erasures().erase(Erase.key("shop").keepingSnapshots());
+        assertThat(erased("shop-snapshots/7")).containsExactly(false, false);
+
+        assertThat(client.erasures().erase(Erase.key("shop")).exampleStreams())
+                .containsExactly("shop-snapshots/7");
+        assertThat(erased("shop-snapshots/7")).containsExactly(false, true);
+    }
+
+    @Test
+    void anErrorThatIsReportedAfterTheErasureDoesNotOutliveTheReceipt() {
+        client.append("late-1").event(marked("LATE")).send();
+        CompletableFuture<EraseResult> erasure = new CompletableFuture<>();
+        List<String> handled = new CopyOnWriteArrayList<>();
+        try (GroupMember _ =
+                client.group("late")
+                        .streamPrefix("late-")
+                        .shared()
+                        .attempts(1)
+                        .listener(new GroupMember.Listener() {})
+                        .start(event -> {
+                            if (erasure.isDone()) {
+                                handled.add(event.type());
+                                return;
+                            }
+                            erasure.complete(client.erasures().erase(Erase.stream("late-1")));
+                            client.append("late-1").event("Next", "{}").send();
+                            throw new IllegalStateException("cannot parse " + event.dataText());
+                        })) {
+            until(() ->
+                    assertThat(
+                                    handled.size()
+                                            + client.groups()
+                                                    .parked("late", "", 10)
+                                                    .streams()
+                                                    .size())
+                            .isPositive());
+        }
+        until(() -> assertThat(client.erasures().receipt().isFinished()).isTrue());
+        assertThat(placesWith("LATE-data")).isEmpty();
+    }
+
+    @Test
+    void aTransactionWithAnErasedPartIsComplete() {
+        client.appendAcross(
+                        client.append("payer").event(marked("x")),
+                        client.append("payee").event(marked("x")))
+                .send();
+        client.erasures().erase(Erase.stream("payer"));
+        assertThat(cli().run("transaction", "check").out())
+                .contains("all transactions are complete");
+    }
+
+    @Test
+    @Tag("ci")
+    void aRejoinRepeatsTheErasuresThatARecoveryHasUndone() {
+        try (LocalCluster three = cluster("recovered", 3).start();
+                RidgelineClient other = connect(three)) {
+            List<String> streams = List.of("undone-1", "undone-2", "undone-3");
+            streams.forEach(stream -> other.append(stream).event(marked("UNDONE")).send());
+            until(() -> {
+                GetStatusResponse status = three.status(3);
+                assertThat(status.getSystemPartition().getLog().getVoter()).isTrue();
+                assertThat(status.getPartitionsList()).allMatch(each -> each.getLog().getVoter());
+                assertThat(
+                                status.getPartitionsList().stream()
+                                        .mapToLong(each -> each.getWatermark() + 1)
+                                        .sum())
+                        .isEqualTo(3);
+            });
+            three.kill(3);
+            streams.forEach(stream -> other.erasures().erase(Erase.stream(stream)));
+            three.kill(1);
+            three.kill(2);
+            three.launch(3);
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> {
+                        QuorumRecovery recovery = other.operations().recovery();
+                        RecoveryPlan plan = recovery.plan(recovery.unavailablePartitions(), null);
+                        assertThat(plan.steps()).hasSize(3);
+                        assertThat(recovery.recover(plan, "test")).isEmpty();
+                    });
+            three.awaitReady(3);
+            three.launch(1);
+            until(() ->
+                    assertThat(other.operations().recovery().fencedPartitions("n1")).hasSize(3));
+
+            Cli survivor = new Cli(folder, three.node(3).port());
+            Outcome rejoin =
+                    survivor.run(
+                            "partition",
+                            "rejoin",
+                            "--all",
+                            "--node",
+                            "n1",
+                            "--discard-events",
+                            "--timeout",
+                            "60s");
+
+            assertThat(survivor.lines("read", "--all"))
+                    .map(event -> event.get("type").asText())
+                    .as("%s", rejoin)
+                    .containsExactly("$skipped", "$skipped", "$skipped");
+            assertThat(rejoin.out()).contains("the erasure of 3 events");
+            assertThat(other.erasures().receipt().outOfReach())
+                    .anyMatch(line -> line.contains("given up in a recovery"));
         }
     }
 }

@@ -770,4 +770,47 @@ class HttpApiIT {
         }
         http.given().get("/streams/bad").then().statusCode(404);
     }
+
+    @Test
+    void aRepeatedErasureWithAnIdempotencyKeyLeavesNewerEventsAlone() {
+        for (int round = 0; round < 2; round++) {
+            http.append("/streams/returning", "{'type':'A'}");
+            json(
+                    http.with("{'stream':'returning'}")
+                            .header("Idempotency-Key", "once")
+                            .post("/erasures"),
+                    200);
+        }
+        assertThat(http.types("/streams/returning")).containsExactly("$skipped", "A");
+        problem(
+                http.with("{'key':'returning'}")
+                        .header("Idempotency-Key", "once")
+                        .post("/erasures"),
+                409,
+                "EVENT_ID_CONFLICT");
+    }
+
+    @Test
+    void anEntityTagDoesNotConfirmErasedOrDeletedEvents() {
+        http.append("/streams/cached-1", "{'type':'A'}");
+        http.append("/streams/cached-2", "{'type':'A'}");
+        assertThat(http.with("{'name':'secret'}").put("/streams/cached-1/metadata").statusCode())
+                .isLessThan(300);
+        json(http.with("{'stream':'cached-1'}").post("/erasures"), 200);
+        http.given().delete("/streams/cached-2").then().statusCode(204);
+        for (String path : List.of("cached-1", "cached-2", "cached-1/metadata")) {
+            http.given()
+                    .header("If-None-Match", "\"0\"")
+                    .get("/streams/" + path)
+                    .then()
+                    .statusCode(200)
+                    .header("ETag", "\"0\"");
+        }
+        http.given()
+                .header("If-None-Match", "\"0\"")
+                .head("/streams/cached-1")
+                .then()
+                .statusCode(200);
+        assertThat(http.read("/streams/cached-1/metadata")).hasToString("{}");
+    }
 }

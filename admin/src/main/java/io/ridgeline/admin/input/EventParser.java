@@ -55,7 +55,14 @@ public final class EventParser extends JsonSource {
     ///
     /// @param timestamps parses the times of events
     public EventParser(InputStream in, Timestamps timestamps) throws IOException {
-        this(in, InputLimits.FILE, timestamps::parse, new EventIdGenerator()::of, false);
+        this(in, timestamps, "");
+    }
+
+    /// Creates a parser for a file that derives missing ids from the content and a secret.
+    ///
+    /// @param idSecret empty for none
+    public EventParser(InputStream in, Timestamps timestamps, String idSecret) throws IOException {
+        this(in, InputLimits.FILE, timestamps::parse, new EventIdGenerator(idSecret)::of, false);
     }
 
     /// Creates a parser for a request.
@@ -88,7 +95,7 @@ public final class EventParser extends JsonSource {
     public static EventParser withNullAsEmpty(InputStream in, Timestamps timestamps)
             throws IOException {
         return new EventParser(
-                in, InputLimits.FILE, timestamps::parse, new EventIdGenerator()::of, true);
+                in, InputLimits.FILE, timestamps::parse, new EventIdGenerator("")::of, true);
     }
 
     @Override
@@ -199,6 +206,8 @@ public final class EventParser extends JsonSource {
         }
         // The parts of an exported transaction are imported one by one.
         found.removeIf(tag -> tag.key().equals(TransactionTag.KEY));
+        // Only the store marks metadata whose limits delete events.
+        found.removeIf(tag -> tag.key().equals("$limits"));
         tags = found;
     }
 
@@ -259,7 +268,7 @@ public final class EventParser extends JsonSource {
                         stream,
                         event.withId(id == null ? defaults.id(key, stream, event, timestamp) : id),
                         // Only in an export is the meaning of a version known.
-                        fields.containsKey("sequence")
+                        fields.containsKey("sequence") || InputEvent.isEndType(type)
                                 ? (long) fields.getOrDefault("version", -1L)
                                 : -1);
             } catch (IllegalStateException e) {

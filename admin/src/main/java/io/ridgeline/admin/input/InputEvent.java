@@ -11,6 +11,12 @@ import io.ridgeline.client.EventData;
 /// @param version its version in the store that it comes from; -1 if it has none
 public record InputEvent(
         long number, String partitionKey, String stream, EventData event, long version) {
+    /// The type of the line for a stream whose events are all trimmed. Its version is their last.
+    public static final String TRIMMED = "$trimmed";
+
+    /// The same for a stream with a tombstone.
+    public static final String TOMBSTONE = "$tombstone";
+
     /// An event without a version.
     public InputEvent(long number, String partitionKey, String stream, EventData event) {
         this(number, partitionKey, stream, event, -1);
@@ -19,5 +25,10 @@ public record InputEvent(
     /// {@return a content type as the server stores it}
     public static String storedContentType(String given) {
         return given.equals("application/json") ? "" : given;
+    }
+
+    /// {@return whether a type marks the end of a stream in an export, instead of an event}
+    public static boolean isEndType(String type) {
+        return type.equals(TRIMMED) || type.equals(TOMBSTONE);
     }
 }

@@ -20,9 +20,16 @@ public final class ErasureJson {
 
     /// {@return the progress of all nodes, and the places that are out of reach}
     public static JsonFields receipt(ErasureReceipt receipt) {
+        return receipt(receipt, 0);
+    }
+
+    /// {@return the receipt for one erasure}
+    ///
+    /// @param remaining the number of events that a new search for its selection has found
+    public static JsonFields receipt(ErasureReceipt receipt, long remaining) {
         return new JsonFields()
                 .put("time", receipt.time())
-                .put("finished", receipt.isFinished())
+                .put("finished", remaining == 0 && receipt.isFinished())
                 .put("nodes", receipt.nodes(), ErasureJson::node)
                 .put("outOfReach", receipt.outOfReach());
     }

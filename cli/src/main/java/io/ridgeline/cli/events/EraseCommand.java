@@ -7,15 +7,19 @@ import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.ServerOptions;
 import io.ridgeline.cli.command.Subcommand;
 import io.ridgeline.cli.output.Table;
+import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EraseResult;
 import io.ridgeline.client.ErasureReceipt;
 import io.ridgeline.client.Erasures;
+import io.ridgeline.client.Outcome;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Tag;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -31,7 +35,8 @@ import picocli.CommandLine.Option;
         footer = {
             "",
                     "This cannot be undone. Readers get placeholders at once, and versions continue. Names of streams, keys and types stay. Earlier backups keep the content until 'ridgeline backup scrub'.",
-            "", "With --wait or --receipt, the exit code is 1 unless all nodes are finished."
+            "",
+                    "With --wait or --receipt, the exit code is 1 unless all nodes are finished, and a new search for the selection finds nothing."
         })
 public final class EraseCommand extends Subcommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -59,7 +64,7 @@ public final class EraseCommand extends Subcommand {
             names = "--event",
             paramLabel = "UUID",
             converter = Converters.Id.class,
-            description = "The event with this id.")
+            description = "The events with this id, under all partition keys.")
     @Nullable String event;
 
     @Option(
@@ -71,8 +76,22 @@ public final class EraseCommand extends Subcommand {
 
     @Option(
             names = "--receipt",
-            description = "Erase nothing; print how far the nodes have got with all erasures.")
+            description =
+                    "Erase nothing; print how far the nodes have got with all erasures. With a selection, also search for events that are left.")
     boolean onlyReceipt;
+
+    @Option(
+            names = "--id",
+            paramLabel = "ID",
+            description =
+                    "The id of an earlier erasure of this selection, to complete or check it and leave newer events alone; or a new one.")
+    @Nullable String id;
+
+    @Option(
+            names = "--keep-snapshots",
+            description =
+                    "Do not erase the snapshots that Axon and Pekko keep of the affected streams.")
+    boolean keepsSnapshots;
 
     @Option(
             names = "--wait",
@@ -86,17 +105,21 @@ public final class EraseCommand extends Subcommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (Stream.of(stream, key, tag, event).filter(Objects::nonNull).count()
-                        + (onlyReceipt ? 1 : 0)
-                != 1) {
+        long selections = Stream.of(stream, key, tag, event).filter(Objects::nonNull).count();
+        if (selections > 1 || (selections == 0 && !onlyReceipt)) {
             throw usage("one of --stream, --key, --tag, --event and --receipt is needed");
         } else if (confirmation.dryRun && (waits || onlyReceipt)) {
             throw usage("a dry run has no receipt: use --dry-run without --wait and --receipt");
-        } else if (partitionKey != null && (key != null || onlyReceipt)) {
+        } else if (id != null && (id.isEmpty() || selections == 0)) {
+            throw usage("--id must not be empty, and needs the selection of its erasure");
+        } else if (partitionKey != null && (key != null || selections == 0)) {
             throw usage("--partition-key goes with --stream, --tag or --event");
         } else if ("".equals(partitionKey)) {
             // An unset variable in a script must not widen the erasure.
             throw usage("--partition-key is empty");
+        }
+        if (id == null && !onlyReceipt && !confirmation.dryRun) {
+            id = UUID.randomUUID().toString();
         }
         try (RidgelineClient client = server.connect(terminal())) {
             JsonFields json = onlyReceipt ? new JsonFields() : erase(client.erasures());
@@ -104,12 +127,17 @@ public final class EraseCommand extends Subcommand {
                 return 0;
             }
             ErasureReceipt receipt = awaitReceipt(client.erasures());
-            if (common.json) {
-                printJson(json.put("receipt", ErasureJson.receipt(receipt)));
-            } else {
-                print(receipt);
+            long remaining = 0;
+            if (selections > 0) {
+                remaining = client.erasures().preview(selection()).events();
+                json.put("remainingEvents", remaining);
             }
-            return receipt.isFinished() || !(waits || onlyReceipt) ? 0 : 1;
+            if (common.json) {
+                printJson(json.put("receipt", ErasureJson.receipt(receipt, remaining)));
+            } else {
+                print(receipt, remaining);
+            }
+            return (remaining == 0 && receipt.isFinished()) || !(waits || onlyReceipt) ? 0 : 1;
         }
     }
 
@@ -123,6 +151,8 @@ public final class EraseCommand extends Subcommand {
                                         ? Erase.tag(tag.key(), tag.value())
                                         : Erase.event(
                                                 UUID.fromString(Objects.requireNonNull(event)));
+        events = id == null ? events : events.withId(id);
+        events = keepsSnapshots ? events.keepingSnapshots() : events;
         return partitionKey == null ? events : events.underKey(partitionKey);
     }
 
@@ -136,9 +166,20 @@ public final class EraseCommand extends Subcommand {
                     "erase " + describe(erasures.preview(selection())) + " for good",
                     "nothing was erased");
         }
-        EraseResult result = erasures.erase(selection());
+        EraseResult result;
+        try {
+            result = erasures.erase(selection());
+        } catch (RidgelineException e) {
+            throw e.outcome() == Outcome.UNKNOWN
+                    ? UserError.of(
+                            e,
+                            e.getMessage() + "; repeat the command with --id " + id,
+                            Map.of("id", String.valueOf(id)))
+                    : e;
+        }
         if (!common.json) {
             print("erased", describe(result), new JsonFields());
+            printLine("id: " + id);
         }
         if (result.events() == 0) {
             terminal()
@@ -148,7 +189,7 @@ public final class EraseCommand extends Subcommand {
                                             ? "; a stream under another key needs --partition-key"
                                             : ""));
         }
-        return ErasureJson.result(result, false);
+        return ErasureJson.result(result, false).put("id", String.valueOf(id));
     }
 
     private static String describe(EraseResult result) {
@@ -186,7 +227,7 @@ public final class EraseCommand extends Subcommand {
         }
     }
 
-    private void print(ErasureReceipt receipt) {
+    private void print(ErasureReceipt receipt, long remaining) {
         printLine(
                 "receipt of "
                         + receipt.time().truncatedTo(ChronoUnit.SECONDS)
@@ -204,6 +245,11 @@ public final class EraseCommand extends Subcommand {
         table.lines(terminal().outStyle()).forEach(this::printLine);
         printLine("out of reach:");
         receipt.outOfReach().forEach(place -> printLine("  " + place));
+        if (remaining > 0) {
+            printLine(
+                    "NOT FINISHED: %,d selected events are left; repeat the erasure."
+                            .formatted(remaining));
+        }
         if (receipt.isInProgress()) {
             printLine(
                     "Not all nodes are finished; 'ridgeline erase --receipt --wait' waits for them.");

@@ -24,7 +24,8 @@ public final class GetCommand extends ClientCommand {
     @Option(
             names = "--partition-key",
             paramLabel = "K",
-            description = "Search only this partition key, which is faster.")
+            description =
+                    "Search only this partition key, which is faster. Needed if several keys have the id.")
     String partitionKey = "";
 
     @Override

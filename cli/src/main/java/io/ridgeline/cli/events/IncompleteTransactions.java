@@ -11,16 +11,22 @@ import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.TransactionTag;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// The transactions over several keys of which a cluster has only some events.
 public final class IncompleteTransactions {
     /// The partition key of each event that was found.
     private final Map<TransactionTag, List<String>> found;
+
+    /// The creation time of each of these transactions.
+    private final Map<TransactionTag, Instant> times = new HashMap<>();
 
     private long complete;
 
@@ -51,14 +57,37 @@ public final class IncompleteTransactions {
                                 .ifPresent(transaction -> incomplete.add(transaction, event)));
             }
         }
+        if (!incomplete.isEmpty()) {
+            incomplete.addErased(client);
+        }
         return incomplete;
+    }
+
+    /// An erased event has lost its tag. The parts of a transaction have the same time, unless
+    /// their writer chose others, so it counts for one transaction with its time.
+    private void addErased(RidgelineClient client) {
+        Map<Instant, List<TransactionTag>> byTime = new HashMap<>();
+        times.forEach((transaction, time) ->
+                byTime.computeIfAbsent(time, _ -> new ArrayList<>()).add(transaction));
+        try (Stream<RecordedEvent> placeholders =
+                client.read(Source.all()).type("$skipped").stream()) {
+            placeholders
+                    .filter(RecordedEvent::isErased)
+                    .forEach(event ->
+                            byTime.getOrDefault(event.created(), List.of()).stream()
+                                    .filter(found::containsKey)
+                                    .findFirst()
+                                    .ifPresent(transaction -> add(transaction, event)));
+        }
     }
 
     private void add(TransactionTag transaction, RecordedEvent event) {
         List<String> keys = found.computeIfAbsent(transaction, _ -> new ArrayList<>(2));
         keys.add(event.partitionKey());
+        times.putIfAbsent(transaction, event.created());
         if (keys.size() == transaction.events()) {
             found.remove(transaction);
+            times.remove(transaction);
             complete++;
         }
     }
@@ -116,6 +145,6 @@ public final class IncompleteTransactions {
                         String.join(", ", new TreeSet<>(keys))));
         terminal.print(table);
         terminal.line(
-                "Unless their events were trimmed or skipped, repeat these transactions with the same event ids, which adds the missing parts.");
+                "Unless their events were trimmed, skipped or erased, repeat these transactions with the same event ids, which adds the missing parts.");
     }
 }

@@ -5,7 +5,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /// Reads a tag as `KEY=VALUE`. The value can contain `=`.
-final class TagConverter implements ITypeConverter<Tag> {
+public final class TagConverter implements ITypeConverter<Tag> {
     TagConverter() {}
 
     @Override

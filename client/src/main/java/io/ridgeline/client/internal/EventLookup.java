@@ -125,6 +125,7 @@ public record EventLookup(
         private final Map<Node, Long> restingUntilNanos = new HashMap<>();
         private final CompletableFuture<Optional<RecordedEvent>> result = new CompletableFuture<>();
         private @Nullable Failure last;
+        private @Nullable RecordedEvent found;
 
         Search(GetEventRequest request) {
             this.request = request;
@@ -138,7 +139,10 @@ public record EventLookup(
         private void step() {
             long now = System.nanoTime();
             ClusterMap map = nodes.map();
-            if (left.isEmpty()) {
+            if (found != null && (deadlineNanos - now <= 0 || best(map, now).isEmpty())) {
+                // A partition that cannot be read matters only if no other one has the event.
+                result.complete(Optional.of(found));
+            } else if (left.isEmpty()) {
                 var unused =
                         refresher
                                 .fetch()
@@ -179,15 +183,35 @@ public record EventLookup(
                     UnaryCalls.share(deadlineNanos - now),
                     answer -> {
                         node.answered();
-                        result.complete(Optional.of(answer.getEvent()));
+                        loop.execute(() -> onFound(answer.getEvent(), held));
                     },
                     failure -> loop.execute(() -> onFailure(node, held, failure)));
+        }
+
+        private void onFound(RecordedEvent event, SortedSet<Integer> held) {
+            if (found != null && found.getPartition() != event.getPartition()) {
+                result.completeExceptionally(
+                        Failure.of(
+                                        ErrorCode.INVALID_REQUEST,
+                                        Outcome.NOTHING_HAPPENED,
+                                        "the partition key is needed, since the streams '%s' and '%s' both have an event with this id"
+                                                .formatted(found.getStream(), event.getStream()))
+                                .toException());
+                return;
+            }
+            found = event;
+            left.removeAll(held);
+            step();
         }
 
         private void onFailure(Node node, SortedSet<Integer> held, Failure failure) {
             Failure reason = UnaryCalls.notHappened(failure, node);
             boolean isBehind = nodes.isBehind(reason);
-            if (reason.code() == ErrorCode.NOT_FOUND && !isBehind) {
+            if (found != null
+                    && reason.code() != ErrorCode.NOT_FOUND
+                    && reason.code() != ErrorCode.INVALID_REQUEST) {
+                left.removeAll(held);
+            } else if (reason.code() == ErrorCode.NOT_FOUND && !isBehind) {
                 node.answered();
                 left.removeAll(held);
                 searched.addAll(held);

@@ -4,6 +4,7 @@ import io.ridgeline.admin.input.EventHasher;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.client.EventIds;
 import io.ridgeline.http.exchange.Exchange;
+import io.ridgeline.http.exchange.IdempotencyKey;
 import io.ridgeline.http.exchange.Problem;
 import io.ridgeline.runtime.refusal.Refusal;
 import java.nio.charset.StandardCharsets;
@@ -16,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// the user, the partition key and a counter, so the store recognises a repeat at any node and at
 /// any time. These ids must never change.
 final class RequestIds {
-    private static final String HEADER = "Idempotency-Key";
-    private static final int KEY_CHARS_MAX = 255;
+    private static final String HEADER = IdempotencyKey.HEADER;
 
     private final String user;
     private final @Nullable String key;
@@ -25,22 +25,7 @@ final class RequestIds {
 
     RequestIds(Exchange exchange) {
         user = exchange.login().user();
-        key = exchange.header(HEADER).map(RequestIds::unquote).orElse(null);
-    }
-
-    /// The draft of the IETF has the key in quotes, and most APIs do not.
-    private static String unquote(String value) {
-        String key =
-                value.length() > 1 && value.startsWith("\"") && value.endsWith("\"")
-                        ? value.substring(1, value.length() - 1)
-                        : value;
-        if (key.isEmpty() || key.length() > KEY_CHARS_MAX) {
-            throw Problem.invalid(
-                    HEADER,
-                    "has %d characters; expected 1 to %d, such as a UUID"
-                            .formatted(key.length(), KEY_CHARS_MAX));
-        }
-        return key;
+        key = IdempotencyKey.of(exchange).orElse(null);
     }
 
     /// {@return whether ids under a partition key were derived from an `Idempotency-Key`}

@@ -13,6 +13,7 @@ import io.ridgeline.api.v1.Tag;
 import io.ridgeline.client.EraseResult;
 import io.ridgeline.client.ErasureReceipt;
 import io.ridgeline.http.exchange.Exchange;
+import io.ridgeline.http.exchange.IdempotencyKey;
 import io.ridgeline.http.exchange.JsonValue;
 import io.ridgeline.http.exchange.Problem;
 import io.ridgeline.http.exchange.Route;
@@ -44,8 +45,12 @@ public final class ErasureRoutes {
     }
 
     private static Future<?> erase(Exchange exchange) {
+        String id =
+                IdempotencyKey.of(exchange)
+                        .map(key -> key + "\n" + exchange.login().user())
+                        .orElseGet(() -> UUID.randomUUID().toString());
         return exchange.jsonBody()
-                .map(ErasureRoutes::request)
+                .map(body -> request(body, id))
                 .compose(request ->
                         exchange.call(ErasureGrpc.getEraseMethod(), request)
                                 .compose(first -> finish(exchange, request, result(first)))
@@ -95,9 +100,10 @@ public final class ErasureRoutes {
                 next.isLowerBound());
     }
 
-    private static EraseRequest request(JsonValue body) {
+    private static EraseRequest request(JsonValue body, String id) {
         JsonValue.Fields fields =
-                body.fields("stream", "key", "tag", "event", "partitionKey", "dryRun");
+                body.fields(
+                        "stream", "key", "tag", "event", "partitionKey", "dryRun", "keepSnapshots");
         if (SELECTIONS.stream().filter(name -> fields.get(name).isPresent()).count() != 1) {
             throw body.invalid("needs exactly one of " + String.join(", ", SELECTIONS));
         }
@@ -108,7 +114,8 @@ public final class ErasureRoutes {
         fields.get("event").map(ErasureRoutes::id).ifPresent(request::setEventId);
         fields.get("partitionKey").map(ErasureRoutes::name).ifPresent(request::setPartitionKey);
         fields.get("dryRun").map(JsonValue::flag).ifPresent(request::setDryRun);
-        return request.build();
+        fields.get("keepSnapshots").map(JsonValue::flag).ifPresent(request::setKeepSnapshots);
+        return request.setRequestId(id).build();
     }
 
     /// An empty partition key would widen the selection to all keys.

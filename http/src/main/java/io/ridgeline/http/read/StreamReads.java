@@ -65,7 +65,7 @@ final class StreamReads {
         return stream.bounds(exchange)
                 .compose(bounds -> {
                     long last = lastVersion(stream, bounds);
-                    if (isAnsweredByTag(exchange, last)) {
+                    if (isAnsweredByTag(exchange, last, isAsAppended(bounds))) {
                         return Future.succeededFuture();
                     }
                     // Events that have arrived meanwhile are left out, since the tag does not cover
@@ -83,11 +83,12 @@ final class StreamReads {
     static Future<?> head(Exchange exchange) {
         StreamAddress stream = StreamAddress.of(exchange);
         return stream.bounds(exchange)
-                .map(bounds -> lastVersion(stream, bounds))
-                .onSuccess(last -> {
-                    if (!isAnsweredByTag(exchange, last)) {
+                .compose(bounds -> {
+                    if (!isAnsweredByTag(
+                            exchange, lastVersion(stream, bounds), isAsAppended(bounds))) {
                         exchange.reply().send(200);
                     }
+                    return Future.succeededFuture();
                 });
     }
 
@@ -102,7 +103,12 @@ final class StreamReads {
                 .onSuccess(response -> {
                     if (response == null || response.getEventsCount() == 0) {
                         exchange.reply().send(200, new JsonFields());
-                    } else if (!isAnsweredByTag(exchange, response.getEvents(0).getVersion())) {
+                    } else if (response.getEvents(0).getType().equals("$skipped")) {
+                        if (!isAnsweredByTag(exchange, response.getEvents(0).getVersion(), false)) {
+                            exchange.reply().send(200, new JsonFields());
+                        }
+                    } else if (!isAnsweredByTag(
+                            exchange, response.getEvents(0).getVersion(), true)) {
                         exchange.reply()
                                 .type(MediaTypes.JSON)
                                 .send(200, response.getEvents(0).getData().toByteArray());
@@ -129,13 +135,24 @@ final class StreamReads {
         return bounds.getNextVersion() - 1;
     }
 
+    private static boolean isAsAppended(GetBoundsResponse bounds) {
+        return bounds.getFirstVersion() == 0
+                && bounds.getErasureNotices() == 0
+                && bounds.getSkippedEvents() == 0;
+    }
+
     /// Sets the entity tag, and sends 304 if the client has it already.
-    private static boolean isAnsweredByTag(Exchange exchange, long lastVersion) {
+    ///
+    /// @param isAsAppended whether no event has changed. Programs read the tag as a version, so it
+    ///   cannot show that
+    private static boolean isAnsweredByTag(
+            Exchange exchange, long lastVersion, boolean isAsAppended) {
         String tag = StreamAddress.entityTag(lastVersion);
         exchange.reply().header(HttpHeaders.ETAG, tag);
         boolean isKnown =
                 exchange.request().headers().getAll(HttpHeaders.IF_NONE_MATCH).stream()
-                        .anyMatch(known -> known.equals("*") || known.contains(tag));
+                        .anyMatch(known ->
+                                known.equals("*") || (isAsAppended && known.contains(tag)));
         if (isKnown) {
             exchange.reply().send(304);
         }

@@ -18,11 +18,15 @@ public final class InternalStreams {
     /// The stream with the progress of retention, under the key of the rules.
     public static final String RETENTION_PROGRESS = "$retention/progress";
 
+    /// The stream with the ids of erasures, and its partition key.
+    public static final String ERASURE_REQUESTS = "$erasure-requests";
+
     private InternalStreams() {}
 
     /// {@return whether a stream is one of these}
     public static boolean contains(String stream) {
         return stream.equals(SCHEMAS)
+                || stream.equals(ERASURE_REQUESTS)
                 || stream.equals(GROUPS)
                 || stream.equals(PARKED_ERRORS)
                 || stream.equals(RETENTION)

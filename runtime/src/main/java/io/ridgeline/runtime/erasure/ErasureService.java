@@ -14,7 +14,7 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class ErasureService {
     /// After this time, a call leaves the remaining events to the next one.
     private static final Duration WORK_TIME_MAX = Duration.ofSeconds(3);
+
+    private static final int AUDITED_EVENTS_MAX = 10;
 
     private final NodeContext context;
     private final ReadService reads;
@@ -49,9 +51,16 @@ public final class ErasureService {
 
     /// {@return a request as the audit log may keep it} The value of a tag is erased content.
     public static EraseRequest forAudit(EraseRequest request) {
-        return request.hasTag()
-                ? request.toBuilder().setTag(request.getTag().toBuilder().clearValue()).build()
-                : request;
+        EraseRequest.Builder kept = request.toBuilder();
+        if (request.hasTag()) {
+            // With the id, the record of the request would confirm a guess of the value.
+            kept.clearRequestId().getTagBuilder().clearValue();
+        } else if (request.getEvents().getKeysCount() > AUDITED_EVENTS_MAX) {
+            kept.getEventsBuilder()
+                    .clearKeys()
+                    .addAllKeys(request.getEvents().getKeysList().subList(0, AUDITED_EVENTS_MAX));
+        }
+        return kept.build();
     }
 
     /// Answers `Erase`.
@@ -60,7 +69,7 @@ public final class ErasureService {
         Tally tally = new Tally(CallDeadlines.halfway(WORK_TIME_MAX));
         return calls.run(() -> {
             try {
-                erase(selector, request.getDryRun(), tally);
+                return erase(request, selector, tally);
             } catch (RefusedException e) {
                 throw tally.mayHaveEffect()
                         ? RefusedException.of(
@@ -69,33 +78,45 @@ public final class ErasureService {
                                         + e.refusal().message())
                         : e;
             }
-            return tally.toResponse();
         });
     }
 
-    private void erase(Selector selector, boolean isDryRun, Tally tally) {
-        forEach(selector.key(), tally, eraser -> eraser.erase(selector, isDryRun));
-        if (!isDryRun && !tally.hasMore()) {
+    private EraseResponse erase(EraseRequest request, Selector selector, Tally tally) {
+        List<LogView> logs = views.take();
+        RequestCut cut = LogViews.refusingFailures(() -> RequestCut.of(request, logs, context));
+        new EraseCall(request, logs, cut, tally, erasers(tally::onEffect)).run(selector);
+        if (!request.getDryRun() && !tally.hasMore()) {
             // The prepares of other partitions have a hash of a commit record. The new views have
-            // all
-            // prepares of the events that were selected (Z4).
-            forEach(null, tally, PartitionEraser::erasePreparedCopies);
+            // all prepares of the events that were selected (Z4).
+            List<LogView> _ =
+                    LogViews.map(
+                            withoutStaleErrors(),
+                            log -> {
+                                erasers(tally::onEffect).apply(log).erasePreparedCopies();
+                                return log;
+                            });
         }
+        return tally.toResponse();
     }
 
-    private void forEach(@Nullable String key, Tally tally, Consumer<PartitionEraser> task) {
-        List<LogView> _ =
-                LogViews.map(
-                        views.take(key),
-                        log -> {
-                            task.accept(new PartitionEraser(context, reads, log, tally));
-                            return log;
-                        });
+    private Function<LogView, PartitionEraser> erasers(Runnable onEffect) {
+        return log -> new PartitionEraser(context, reads, log, onEffect);
+    }
+
+    /// {@return new views of all logs, after erasing the errors that groups have stored for erased
+    /// events}
+    private List<LogView> withoutStaleErrors() {
+        List<LogView> logs = views.take();
+        return LogViews.refusingFailures(() ->
+                EraseCall.eraseAll(
+                        new DerivedEvents(logs).errorsOfErased(), logs, erasers(() -> {})))
+                ? views.take()
+                : logs;
     }
 
     /// Answers `GetErasureReceipt`.
     public CompletableFuture<ErasureReceipt> receipt(CallAccess caller) {
         caller.requireEraserOrOperator();
-        return calls.run(() -> receipts.issue(views.take(null)));
+        return calls.run(() -> receipts.issue(withoutStaleErrors()));
     }
 }

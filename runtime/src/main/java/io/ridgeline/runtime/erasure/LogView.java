@@ -1,26 +1,42 @@
 package io.ridgeline.runtime.erasure;
 
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.engine.order.OrdinalSearch;
 import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.runtime.read.LogPresence;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.event.Erasure;
+import io.ridgeline.spi.event.Slots;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogReader;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /// The log of a partition with all writes that were acknowledged before it was taken, after the
 /// transactions over several keys that were open then. Its methods block.
 ///
 /// @param partition may be read from another node
 /// @param lastIndex the last entry
-record LogView(Partition partition, int history, long lastIndex, boolean hasEnded) {
+record LogView(
+        Partition partition,
+        PartitionTable table,
+        int history,
+        long lastIndex,
+        long lastSequence,
+        boolean hasEnded) {
+    static final int PAGE_BYTES = 256 << 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /// @throws RefusedException if the partition cannot be read, or cannot have erasures yet
@@ -36,18 +52,75 @@ record LogView(Partition partition, int history, long lastIndex, boolean hasEnde
                     ErrorCode.UPGRADE_REQUIRED,
                     "erasure needs a finished upgrade; upgrade all nodes, and run 'ridgeline upgrade finish'");
         }
-        return new LogView(partition, before.history(), end.index(), end.end() != null);
+        return new LogView(
+                partition,
+                reads.scope().partitions().table(),
+                before.history(),
+                end.index(),
+                end.lastSequence(),
+                end.end() != null);
     }
 
     LogReader reader() {
         return partition.reader();
     }
 
+    /// {@return whether the partition has a key, or had it before its end}
+    boolean hasKey(String key) {
+        return table.allOfSlot(Slots.slotOf(key)).stream()
+                .anyMatch(owner -> owner.id().equals(partition.id()));
+    }
+
+    OrdinalSearch ordinals() {
+        return new OrdinalSearch(partition.id(), reader(), lastIndex);
+    }
+
+    /// Checks that the searches so far have seen the whole log.
+    ///
+    /// @throws RefusedException if it was deleted or replaced meanwhile
+    void requireIntact() {
+        LogPresence.require(partition, lastIndex);
+        if (partition.published().history() != history) {
+            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+        }
+    }
+
+    /// {@return the last transaction of a stream}
+    Optional<Entry> last(StreamKey stream) {
+        List<Entry> last =
+                reader().stream(stream, Long.MAX_VALUE, Direction.BACKWARD, lastIndex, 1);
+        requireIntact();
+        return last.stream().findFirst();
+    }
+
     Optional<Entry> lastErasure() {
-        return reader().mayHaveTrims()
-                ? reader().stream(Erasure.STREAM, Long.MAX_VALUE, Direction.BACKWARD, lastIndex, 1)
-                        .stream()
-                        .findFirst()
-                : Optional.empty();
+        return last(Erasure.STREAM);
+    }
+
+    /// Passes on the transactions of a stream until the receiver returns false.
+    ///
+    /// @return whether it has reached the end
+    boolean scan(StreamKey stream, Predicate<Entry> receiver) {
+        for (long version = 0; ; ) {
+            List<Entry> page =
+                    reader().stream(stream, version, Direction.FORWARD, lastIndex, PAGE_BYTES);
+            if (page.isEmpty() || !page.stream().allMatch(receiver)) {
+                return page.isEmpty();
+            }
+            Transaction last = page.getLast().transaction();
+            version = last.nextVersion(last.streams().indexOf(stream));
+        }
+    }
+
+    /// {@return the sequences that the records of erasures name, sorted}
+    long[] recordedSequences() {
+        LongStream.Builder sequences = LongStream.builder();
+        scan(
+                Erasure.STREAM,
+                entry -> {
+                    Erasure.of(entry.transaction()).events().keySet().forEach(sequences::add);
+                    return true;
+                });
+        return sequences.build().sorted().toArray();
     }
 }

@@ -1,7 +1,6 @@
 package io.ridgeline.runtime.erasure;
 
 import io.ridgeline.runtime.read.ReadService;
-import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -14,24 +13,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /// Takes the views of several partitions, and works on them side by side. Its methods block.
 record LogViews(ReadService reads) {
     private static final int THREADS = 8;
 
-    /// {@return the views of the partitions that have had a key}
+    /// {@return the views of all partitions}
     ///
-    /// @param key null for all partitions
     /// @throws RefusedException if one cannot be read
-    List<LogView> take(@Nullable String key) {
-        List<Partition> listed = list(key);
+    List<LogView> take() {
+        List<Partition> listed = list();
         List<LogView> views = map(listed, partition -> LogView.take(reads, partition));
         PartitionTable table = reads.scope().partitions().table();
         for (LogView view : views) {
             // Its children may have events although this node has not heard of their start.
             if (view.hasEnded()
-                    && (!list(key).equals(listed)
+                    && (!list().equals(listed)
                             || view.partition().begunChildren().size()
                                     < Math.max(
                                             1,
@@ -44,12 +42,8 @@ record LogViews(ReadService reads) {
         return views;
     }
 
-    private List<Partition> list(@Nullable String key) {
-        LocalPartitions partitions = reads.scope().partitions();
-        return List.copyOf(
-                key == null
-                        ? partitions.partitions(List.of())
-                        : partitions.localPartitionsOfKey(key).all());
+    private List<Partition> list() {
+        return List.copyOf(reads.scope().partitions().partitions(List.of()));
     }
 
     /// {@return the results of a task for each value, once all have ended}
@@ -60,16 +54,23 @@ record LogViews(ReadService reads) {
             List<CompletableFuture<R>> results =
                     values.stream()
                             .map(value ->
-                                    CompletableFuture.supplyAsync(() -> task.apply(value), pool))
+                                    CompletableFuture.supplyAsync(
+                                            () -> refusingFailures(() -> task.apply(value)), pool))
                             .toList();
             return results.stream().map(CompletableFuture::join).toList();
         } catch (CompletionException e) {
-            throw switch (e.getCause()) {
-                case StorageException failure ->
-                        new RefusedException(Refusal.storageFailed(failure));
-                case RuntimeException failure -> failure;
-                case null, default -> e;
-            };
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        }
+    }
+
+    /// {@return the result of a task}
+    ///
+    /// @throws RefusedException if the storage fails
+    static <R> R refusingFailures(Supplier<R> task) {
+        try {
+            return task.get();
+        } catch (StorageException e) {
+            throw new RefusedException(Refusal.storageFailed(e));
         }
     }
 }

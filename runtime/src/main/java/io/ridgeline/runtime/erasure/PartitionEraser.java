@@ -1,24 +1,18 @@
 package io.ridgeline.runtime.erasure;
 
-import io.grpc.Deadline;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.runtime.append.AppendRefusals;
 import io.ridgeline.runtime.append.InternalAppend;
 import io.ridgeline.runtime.context.NodeContext;
-import io.ridgeline.runtime.group.leader.ParkedErrors;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.Erasure;
-import io.ridgeline.spi.event.Events;
-import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -38,76 +32,34 @@ final class PartitionEraser {
 
     private final NodeContext context;
     private final ReadService reads;
-    private final Tally tally;
-    private final SortedMap<Long, UUID> selected = new TreeMap<>();
-    private final Set<StreamKey> streams = new HashSet<>();
+    private final Runnable onEffect;
     private LogView log;
 
-    /// The number of the next erasure.
-    private long number;
+    /// The number of the next erasure; -1 until it is read.
+    private long number = -1;
 
-    PartitionEraser(NodeContext context, ReadService reads, LogView log, Tally tally) {
+    /// @param onEffect is called when a write has taken effect, or may have
+    PartitionEraser(NodeContext context, ReadService reads, LogView log, Runnable onEffect) {
         this.context = context;
         this.reads = reads;
         this.log = log;
-        this.tally = tally;
+        this.onEffect = onEffect;
     }
 
-    /// Erases or counts the selected events, until the time is over.
-    void erase(Selector selector, boolean isDryRun) {
-        if (tally.stopIfLate()) {
+    /// Erases some events of the log, given their ids by sequence.
+    void erase(SortedMap<Long, UUID> events) {
+        if (events.isEmpty()) {
             return;
-        } else if (!isDryRun) {
+        } else if (number < 0) {
             catchUp();
         }
-        selector.scan()
-                .run(log.reader(), log.lastIndex(), entry -> select(entry, selector, isDryRun));
-        flush(isDryRun);
-    }
-
-    private boolean select(Entry entry, Selector selector, boolean isDryRun) {
-        Transaction transaction = entry.transaction();
-        for (Events event = transaction.events(); event.next(); ) {
-            if (selector.matches(transaction, event)) {
-                selected.put(event.sequence(), event.id());
-                streams.add(transaction.streams().get(event.streamPlace()));
-            }
-            if (selected.size() == Erasure.EVENTS_MAX) {
-                flush(isDryRun);
-                if (tally.stopIfLate()) {
-                    return false;
-                }
-            }
-        }
-        return true;
-    }
-
-    private void flush(boolean isDryRun) {
-        if (!selected.isEmpty() && !isDryRun) {
-            // First, because a repeated call does not select the erased events again.
-            eraseParkedErrors();
-            announce(append(0));
-        }
-        tally.add(selected.size(), streams);
-        selected.clear();
-        streams.clear();
-    }
-
-    private void eraseParkedErrors() {
-        if (streams.contains(ParkedErrors.STREAM)) {
-            return;
-        }
-        Selector errors = Selector.ofParkedErrors(streams);
-        Tally uncounted = new Tally(Deadline.after(1, TimeUnit.DAYS));
-        for (LogView each : new LogViews(reads).take(errors.key())) {
-            new PartitionEraser(context, reads, each, uncounted).erase(errors, false);
-        }
+        announce(append(0, events));
     }
 
     /// Erases the prepared copies of all transactions over several keys, if there are any.
     void erasePreparedCopies() {
         catchUp();
-        Transaction _ = append(log.lastIndex());
+        Transaction _ = append(log.lastIndex(), new TreeMap<>());
     }
 
     /// Appends the notices that an interrupted call has left out. Only those of the last erasure
@@ -119,7 +71,7 @@ final class PartitionEraser {
     }
 
     /// {@return the record with the selected events, once it is confirmed or not needed}
-    private Transaction append(long lastLocksIndex) {
+    private Transaction append(long lastLocksIndex, SortedMap<Long, UUID> selected) {
         long deadline = System.nanoTime() + PATIENCE_NANOS;
         while (true) {
             Transaction record =
@@ -129,7 +81,7 @@ final class PartitionEraser {
                                     TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
             AppendResult result = execute(log::partition, record);
             if (result instanceof AppendResult.Appended) {
-                tally.onEffect();
+                onEffect.run();
                 number++;
                 return record;
             } else if (result instanceof AppendResult.Released) {
@@ -200,7 +152,7 @@ final class PartitionEraser {
                     || result instanceof AppendResult.PositionInvalid) {
                 return result;
             } else if (result instanceof AppendResult.Indeterminate) {
-                tally.onEffect();
+                onEffect.run();
             }
             if (System.nanoTime() - deadline > 0
                     || context.isStopping()

@@ -43,7 +43,9 @@ final class Receipts {
     private static final List<String> OUT_OF_REACH =
             List.of(
                     "the names of streams, partition keys and types, and the ids, times and lengths of events",
-                    "for an erasure by tag, events that were trimmed before: erase those by stream or key",
+                    "ids that are derived from content and confirm a guess of it, as those of 'ridgeline import' without --id-secret-file",
+                    "for an erasure by tag, events that were trimmed before: erase those by stream or key, or with 'ridgeline backup scrub --tag'",
+                    "snapshots that were stored after the erasure, or under another context than their events",
                     "free blocks of file systems and disks, snapshots of them, and swap space",
                     "PostgreSQL's WAL, its free space, and its own backups and standbys",
                     "the data folders of nodes that were removed while they were down",
@@ -126,8 +128,22 @@ final class Receipts {
         return ErasureReceipt.newBuilder()
                 .setTimeMicros(nowMicros)
                 .addAllNodes(answers.stream().map(CompletableFuture::join).toList())
+                .addAllOutOfReach(recoveries(logs))
                 .addAllOutOfReach(OUT_OF_REACH)
                 .build();
+    }
+
+    private static List<String> recoveries(List<LogView> logs) {
+        List<PartitionId> recovered =
+                logs.stream()
+                        .filter(log -> log.history() > 0)
+                        .map(log -> log.partition().id())
+                        .toList();
+        return recovered.isEmpty()
+                ? List.of()
+                : List.of(
+                        "erasures that the partitions %s may have given up in a recovery or repair: repeat those from before it"
+                                .formatted(recovered));
     }
 
     private RunningNode node() {

@@ -2,10 +2,12 @@ package io.ridgeline.runtime.erasure;
 
 import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.EraseRequest;
+import io.ridgeline.api.v1.EventKeys;
 import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.runtime.access.CallAccess;
-import io.ridgeline.runtime.group.leader.ParkedErrors;
+import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
@@ -14,28 +16,30 @@ import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EventLocation;
-import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.Selection;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The events that a request wants erased. Unlike a read, it also finds trimmed and skipped events.
 ///
-/// @param key null for all partition keys
-/// @param isWanted tests an event under that key
-record Selector(@Nullable String key, Predicate<Events> isWanted, Scan scan) {
-    private static final int PAGE_BYTES = 256 << 10;
+/// @param keys the partition keys to search; null for all
+/// @param isWanted tests an event of a candidate, whether or not it is erased already
+record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isWanted, Scan scan) {
 
     /// Finds candidates with an index.
     interface Scan {
-        /// Passes on entries with events until the receiver returns false.
-        void run(LogReader reader, long lastIndex, Predicate<Entry> receiver);
+        /// Passes on entries with events, each once, until the receiver returns false.
+        void run(LogView log, Predicate<Entry> receiver);
     }
 
     /// @throws RefusedException if the request is invalid, or reaches beyond the caller's streams
@@ -61,6 +65,13 @@ record Selector(@Nullable String key, Predicate<Events> isWanted, Scan scan) {
             }
             case TAG -> ofQuery(key, query(request.getTag()));
             case EVENT_ID -> ofEvent(key, id(request.getEventId()));
+            case EVENTS -> {
+                if (key != null) {
+                    throw RefusedException.invalid(
+                            "partition_key", "cannot be combined with events");
+                }
+                yield ofEvents(request.getEvents());
+            }
             case SELECTION_NOT_SET ->
                     throw RefusedException.invalid(
                             "selection", "is missing; name a stream, a key, a tag or an event");
@@ -94,29 +105,31 @@ record Selector(@Nullable String key, Predicate<Events> isWanted, Scan scan) {
         return new UUID(id.getLong(), id.getLong());
     }
 
-    /// {@return the errors with which groups have parked some streams}
-    static Selector ofParkedErrors(Set<StreamKey> streams) {
-        Set<ByteBuffer> names =
-                streams.stream().map(ParkedErrors::nameOf).collect(Collectors.toSet());
+    /// {@return some events of streams that have different partition keys}
+    static Selector inStreams(Set<StreamKey> streams, Predicate<Events> isWanted) {
         return new Selector(
-                ParkedErrors.STREAM.partitionKey(),
-                event -> names.contains(event.metadata()),
-                (reader, lastIndex, receiver) ->
-                        scanStream(ParkedErrors.STREAM, reader, lastIndex, receiver));
+                streams.stream().map(StreamKey::partitionKey).collect(Collectors.toSet()),
+                (transaction, event) ->
+                        streams.contains(transaction.streams().get(event.streamPlace()))
+                                && isWanted.test(event),
+                (log, receiver) -> {
+                    boolean _ =
+                            streams.stream()
+                                    .filter(each -> log.hasKey(each.partitionKey()))
+                                    .allMatch(each -> log.scan(each, receiver));
+                });
     }
 
     private static Selector ofStream(StreamKey stream) {
         StreamKey metadata =
                 new StreamKey(stream.partitionKey(), MetadataStreams.of(stream.stream()));
         return new Selector(
-                stream.partitionKey(),
-                event -> MetadataStreams.subjectOf(event.stream()).equals(stream.stream()),
-                (reader, lastIndex, receiver) -> {
-                    if (scanStream(stream, reader, lastIndex, receiver)) {
-                        scanStream(
+                Set.of(stream.partitionKey()),
+                (_, event) -> MetadataStreams.subjectOf(event.stream()).equals(stream.stream()),
+                (log, receiver) -> {
+                    if (log.scan(stream, receiver)) {
+                        log.scan(
                                 metadata,
-                                reader,
-                                lastIndex,
                                 entry ->
                                         entry.transaction().streams().contains(stream)
                                                 || receiver.test(entry));
@@ -124,76 +137,138 @@ record Selector(@Nullable String key, Predicate<Events> isWanted, Scan scan) {
                 });
     }
 
-    /// {@return whether it has reached the end}
-    private static boolean scanStream(
-            StreamKey stream, LogReader reader, long lastIndex, Predicate<Entry> receiver) {
-        for (long version = 0; ; ) {
-            List<Entry> page =
-                    reader.stream(stream, version, Direction.FORWARD, lastIndex, PAGE_BYTES);
-            if (page.isEmpty() || !page.stream().allMatch(receiver)) {
-                return page.isEmpty();
-            }
-            Transaction last = page.getLast().transaction();
-            version = last.nextVersion(last.streams().indexOf(stream));
-        }
-    }
-
     private static Selector ofQuery(@Nullable String key, Query query) {
         return new Selector(
-                key,
-                event -> isOfClient(event.stream()) && query.matches(event),
+                key == null ? null : Set.of(key),
+                (_, event) -> isOfClient(event.stream()) && query.matches(event),
                 key == null
                         ? inAllKeys(new Selection(List.of(), query))
                         : inOneKey(new Search(key, query, -1)));
     }
 
     private static Scan inOneKey(Search search) {
-        return (reader, lastIndex, receiver) -> {
-            Search.Page page = reader.search(search, lastIndex, PAGE_BYTES);
+        return (log, receiver) -> {
+            Search.Page page = log.reader().search(search, log.lastIndex(), LogView.PAGE_BYTES);
             while (page.candidates().stream().allMatch(receiver) && !page.isLast()) {
-                page = reader.search(search.after(page.lastSequence()), lastIndex, PAGE_BYTES);
+                page =
+                        log.reader()
+                                .search(
+                                        search.after(page.lastSequence()),
+                                        log.lastIndex(),
+                                        LogView.PAGE_BYTES);
             }
         };
     }
 
     private static Scan inAllKeys(Selection selection) {
-        return (reader, lastIndex, receiver) -> {
-            List<Entry> page =
-                    reader.select(selection, 0, Direction.FORWARD, lastIndex, PAGE_BYTES);
-            while (!page.isEmpty() && page.stream().allMatch(receiver)) {
-                page =
-                        reader.select(
-                                selection,
-                                page.getLast().transaction().lastSequence() + 1,
-                                Direction.FORWARD,
-                                lastIndex,
-                                PAGE_BYTES);
+        return (log, receiver) -> {
+            for (long next = 0; ; ) {
+                List<Entry> page =
+                        log.reader()
+                                .select(
+                                        selection,
+                                        next,
+                                        Direction.FORWARD,
+                                        log.lastIndex(),
+                                        LogView.PAGE_BYTES);
+                if (page.isEmpty() || !page.stream().allMatch(receiver)) {
+                    return;
+                }
+                next = page.getLast().transaction().lastSequence() + 1;
             }
         };
     }
 
     private static Selector ofEvent(@Nullable String key, UUID id) {
         return new Selector(
-                key,
-                event -> isOfClient(event.stream()) && event.id().equals(id),
-                (reader, lastIndex, receiver) ->
-                        (key == null
-                                        ? reader.event(id, lastIndex)
-                                        : reader.event(key, id, lastIndex))
-                                .map(EventLocation::entry)
-                                .ifPresent(entry -> {
-                                    boolean _ = receiver.test(entry);
-                                }));
+                key == null ? null : Set.of(key),
+                (_, event) -> isOfClient(event.stream()) && event.id().equals(id),
+                (log, receiver) -> {
+                    boolean _ =
+                            (key == null
+                                            ? log.reader().keysOfEvent(id, log.lastIndex())
+                                            : List.of(key))
+                                    .stream()
+                                            .allMatch(each ->
+                                                    lookUp(log, each, Set.of(id), receiver));
+                });
+    }
+
+    private static Selector ofEvents(EventKeys events) {
+        if (events.getKeysCount() > Erasure.EVENTS_MAX) {
+            throw new RefusedException(
+                    Refusal.tooLarge(
+                            "events", "fixed", "count", events.getKeysCount(), Erasure.EVENTS_MAX));
+        }
+        Map<String, Set<UUID>> ids = new HashMap<>();
+        for (EventKeys.Key each : events.getKeysList()) {
+            ids.computeIfAbsent(
+                            name("events.partition_key", each.getPartitionKey()),
+                            _ -> new HashSet<>())
+                    .add(id(each.getId()));
+        }
+        return new Selector(
+                ids.keySet(),
+                (transaction, event) ->
+                        isOfClient(event.stream())
+                                && ids.getOrDefault(transaction.partitionKey(), Set.of())
+                                        .contains(event.id()),
+                (log, receiver) -> {
+                    boolean _ =
+                            ids.entrySet().stream()
+                                    .filter(each -> log.hasKey(each.getKey()))
+                                    .allMatch(each ->
+                                            lookUp(log, each.getKey(), each.getValue(), receiver));
+                });
+    }
+
+    /// {@return whether the receiver has taken all entries with the ids}
+    private static boolean lookUp(
+            LogView log, String key, Set<UUID> ids, Predicate<Entry> receiver) {
+        Set<Long> passed = new HashSet<>();
+        for (UUID id : ids) {
+            Entry entry =
+                    log.reader()
+                            .event(key, id, log.lastIndex())
+                            .map(EventLocation::entry)
+                            .orElse(null);
+            if (entry != null && passed.add(entry.index()) && !receiver.test(entry)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     static boolean isOfClient(String stream) {
         return !MetadataStreams.subjectOf(stream).startsWith("$");
     }
 
-    /// {@return whether an event is still to be erased}
-    boolean matches(Transaction transaction, Events event) {
-        return (key == null || key.equals(transaction.partitionKey()))
-                && !event.isErased()
-                && isWanted.test(event);
+    /// {@return the logs that can have selected events}
+    List<LogView> among(List<LogView> logs) {
+        return logs.stream()
+                .filter(log -> keys == null || keys.stream().anyMatch(log::hasKey))
+                .toList();
+    }
+
+    /// Passes on the selected events of a log until the receiver returns false.
+    ///
+    /// @throws RefusedException if the log was deleted meanwhile, so that some may be missing
+    void search(LogView log, BiPredicate<Transaction, Events> receiver) {
+        scan.run(
+                log,
+                entry -> {
+                    Transaction transaction = entry.transaction();
+                    if (keys != null && !keys.contains(transaction.partitionKey())) {
+                        return true;
+                    }
+                    for (Events event = transaction.events(); event.next(); ) {
+                        if (isWanted.test(transaction, event)
+                                && !receiver.test(transaction, event)) {
+                            return false;
+                        }
+                    }
+                    return true;
+                });
+        log.requireIntact();
     }
 }

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.read;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.call.StreamingCall.Step;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
@@ -90,7 +91,18 @@ final class BoundsReading implements Reading {
             boolean isDeleted = first == Trim.DELETED;
             bounds.setFirstVersion(isDeleted ? next : first)
                     .setNextVersion(next)
-                    .setDeleted(isDeleted);
+                    .setDeleted(isDeleted)
+                    .setErasureNotices(
+                            ofKey.nextVersion(
+                                    new StreamKey(
+                                            stream.partitionKey(),
+                                            NoticeStreams.of(stream.stream())),
+                                    end.index()))
+                    .setSkippedEvents(
+                            ofKey.all().stream()
+                                    .flatMap(each -> each.published().skipped().all().stream())
+                                    .filter(each -> each.stream().equals(stream))
+                                    .count());
         }
         for (Partition ancestor : ofKey.ancestors()) {
             bounds.addAncestors(

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.read;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetEventRequest;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.call.StreamingCall.Step;
 import io.ridgeline.runtime.read.cursor.HiddenEventLookup;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
@@ -18,11 +19,13 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.EventLocation;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /// Answers a `GetEventRequest`.
@@ -58,37 +61,67 @@ final class EventLookupReading implements Reading {
         }
 
         String key = received.getPartitionKey();
-        if (!key.isEmpty()) {
-            for (Partition partition : partitions.localPartitionsOfKey(key).all().reversed()) {
-                Optional<EventLocation> found =
-                        partition.reader().event(key, id, readableIndex(partition));
-                if (found.isPresent() && answer(partition, found.get(), output)) {
-                    return Step.DONE;
-                }
-            }
-        } else {
-            // A partition that cannot be read matters only if no other one has the event.
-            RefusedException unreadable = null;
-            for (Partition partition : partitions.partitions(received.getPartitionsList())) {
-                try {
-                    Optional<EventLocation> found =
-                            partitions
-                                    .requireLocal(partition)
-                                    .reader()
-                                    .event(id, readableIndex(partition));
-                    if (found.isPresent() && answer(partition, found.get(), output)) {
-                        return Step.DONE;
+        Found found =
+                (key.isEmpty()
+                                ? findInAll(id)
+                                : partitions.localPartitionsOfKey(key).all().reversed().stream()
+                                        .flatMap(partition -> find(partition, key, id).stream())
+                                        .findFirst())
+                        .orElseThrow(() ->
+                                RefusedException.of(
+                                        ErrorCode.NOT_FOUND,
+                                        "no event " + id,
+                                        Map.of("id", id.toString())));
+        write(found.partition, found.transaction, found.event, output);
+        return Step.DONE;
+    }
+
+    /// An event as the caller sees it.
+    private record Found(Partition partition, Transaction transaction, Events event) {}
+
+    private Optional<Found> findInAll(UUID id) {
+        SortedMap<String, Found> byKey = new TreeMap<>();
+        // A partition that cannot be read matters only if no other one has the event.
+        RefusedException unreadable = null;
+        for (Partition partition : partitions.partitions(received.getPartitionsList())) {
+            try {
+                for (String key : keysOf(partitions.requireLocal(partition), id)) {
+                    find(partition, key, id).ifPresent(found -> byKey.put(key, found));
+                    if (byKey.size() > 1) {
+                        break;
                     }
-                } catch (RefusedException e) {
-                    unreadable = e;
                 }
+            } catch (RefusedException e) {
+                unreadable = e;
             }
-            if (unreadable != null) {
-                throw unreadable;
+            if (byKey.size() > 1) {
+                throw RefusedException.invalid(
+                        "partition_key",
+                        "is needed, since the keys '%s' and '%s' both have an event %s"
+                                .formatted(byKey.firstKey(), byKey.lastKey(), id));
             }
         }
-        throw RefusedException.of(
-                ErrorCode.NOT_FOUND, "no event " + id, Map.of("id", id.toString()));
+        if (byKey.isEmpty() && unreadable != null) {
+            throw unreadable;
+        }
+        return byKey.values().stream().findFirst();
+    }
+
+    private List<String> keysOf(Partition partition, UUID id) {
+        long index = readableIndex(partition);
+        // A node of an older release could name all keys only by sending its whole log.
+        List<String> keys =
+                partition.isLogRemote()
+                                && partition.published().logVersion() < Protocol.SAFE_DELETION
+                        ? partition
+                                .reader()
+                                .event(id, index)
+                                .map(found -> found.entry().transaction().partitionKey())
+                                .stream()
+                                .toList()
+                        : partition.reader().keysOfEvent(id, index);
+        LogPresence.require(partition, index);
+        return keys;
     }
 
     /// Makes the call wait, in the partitions that it searches, until this replica has all events
@@ -128,29 +161,38 @@ final class EventLookupReading implements Reading {
                 : index;
     }
 
-    /// {@return false if the event is trimmed, or the caller may not see it; it then seems not to
-    /// exist}
-    private boolean answer(Partition partition, EventLocation location, ReadOutput output) {
+    /// {@return the event; empty also if it is trimmed, or the caller may not see it}
+    private Optional<Found> find(Partition partition, String key, UUID id) {
+        long index = readableIndex(partition);
+        EventLocation location = partition.reader().event(key, id, index).orElse(null);
+        if (location == null) {
+            LogPresence.require(partition, index);
+            return Optional.empty();
+        }
         Transaction transaction = location.entry().transaction();
-        Events event = transaction.events();
-        while (event.next()) {
+        for (Events event = transaction.events(); event.next(); ) {
             if (event.place() == location.place()) {
+                List<Found> visible = new ArrayList<>(1);
                 return context.access().canSee(event)
-                        && HiddenEventLookup.of(
-                                        transaction.streams().get(event.streamPlace()),
-                                        partition,
-                                        readableIndex(partition))
-                                .show(
-                                        transaction,
-                                        event,
-                                        (shown, only) -> write(partition, shown, only, output),
-                                        () -> false);
+                                && HiddenEventLookup.of(
+                                                transaction.streams().get(event.streamPlace()),
+                                                partition,
+                                                index)
+                                        .show(
+                                                transaction,
+                                                event,
+                                                (shown, only) ->
+                                                        visible.add(
+                                                                new Found(partition, shown, only)),
+                                                () -> false)
+                        ? Optional.of(visible.getFirst())
+                        : Optional.empty();
             }
         }
         throw new IllegalStateException("no event at place " + location.place());
     }
 
-    private static boolean write(
+    private static void write(
             Partition partition, Transaction transaction, Events event, ReadOutput output) {
         if (output.reserve(event)) {
             RecordedEventWriter.write(
@@ -162,6 +204,5 @@ final class EventLookupReading implements Reading {
                     event,
                     false);
         }
-        return true;
     }
 }

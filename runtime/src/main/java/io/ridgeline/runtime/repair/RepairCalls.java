@@ -111,7 +111,8 @@ public final class RepairCalls {
         return exports.run(() ->
                 ReplicaExport.read(
                         commands.ownReplica(request.getPartition(), request.getNode()),
-                        request.getFromSequence()));
+                        request.getFromSequence(),
+                        request.getErasures()));
     }
 
     /// Deletes the fenced replica on this node.

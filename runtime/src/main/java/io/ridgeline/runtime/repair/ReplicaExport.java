@@ -38,7 +38,7 @@ final class ReplicaExport {
     /// {@return the page} Blocks on the shard and on the disk.
     ///
     /// @throws RefusedException if the replica is not fenced, or cannot be read
-    static ExportReplicaResponse read(Partition partition, long fromSequence) {
+    static ExportReplicaResponse read(Partition partition, long fromSequence, boolean ofErasures) {
         PartitionStatus status =
                 status(partition.loop().status(), STATUS_TIMEOUT).get(partition.id());
         if (status == null || !status.fenced()) {
@@ -60,6 +60,9 @@ final class ReplicaExport {
         try {
             LogReader reader = partition.reader();
             long lastIndex = status.last().index();
+            if (ofErasures) {
+                return new ErasureExport(reader, lastIndex).firstFrom(fromSequence);
+            }
             long next = fromSequence;
             // An empty response ends the export, so pages of trimmed events are passed over.
             while (out.length() == 0) {

@@ -1,7 +1,10 @@
 package io.ridgeline.runtime.access.users;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ridgeline.api.v1.AddUserRequest;
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.ListUsersRequest;
 import io.ridgeline.api.v1.ListUsersResponse;
 import io.ridgeline.api.v1.RemoveUserRequest;
 import io.ridgeline.api.v1.RotateTokenRequest;
@@ -58,22 +61,30 @@ public final class UserCommands {
     }
 
     /// {@return the users} Without a majority, those that the nodes within reach know.
-    public ListUsersResponse list() {
+    public ListUsersResponse list(ListUsersRequest request) {
         learn();
         ListUsersResponse.Builder response = ListUsersResponse.newBuilder();
-        accounts()
-                .forEach((name, account) ->
-                        response.addUsersBuilder()
-                                .setName(name)
-                                .addAllRoles(
-                                        account.user().roles().stream()
-                                                .sorted()
-                                                .map(Role::toString)
-                                                .toList())
-                                .addAllStreams(account.user().streamPrefixes())
-                                .setCertificate(account.get(Account.CERTIFICATE))
-                                .setSubject(account.get(Account.SUBJECT))
-                                .setFromFile(replica.users().get(name) == null));
+        SortedMap<String, Account> accounts = accounts();
+        accounts.forEach((name, account) ->
+                response.addUsersBuilder()
+                        .setName(name)
+                        .addAllRoles(
+                                account.user().roles().stream()
+                                        .sorted()
+                                        .map(Role::toString)
+                                        .toList())
+                        .addAllStreams(account.user().streamPrefixes())
+                        .setCertificate(account.get(Account.CERTIFICATE))
+                        .setSubject(account.get(Account.SUBJECT))
+                        .setFromFile(replica.users().get(name) == null));
+        for (UserInfo user : response.getUsersList()) {
+            if (request.getWithDefinitions() && !user.getFromFile()) {
+                response.addDefinitionsBuilder()
+                        .setUser(user)
+                        .setTokenHash(
+                                requireNonNull(accounts.get(user.getName())).get(Account.TOKEN));
+            }
+        }
         return response.build();
     }
 

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.append.message;
 
 import static io.ridgeline.api.v1.AppendRequest.AFTER_ORDINAL_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.CONDITIONS_FIELD_NUMBER;
+import static io.ridgeline.api.v1.AppendRequest.ERASURE_NOTICES_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.EVENTS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.PARTITION_KEY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TIMEOUT_MILLIS_FIELD_NUMBER;
@@ -148,6 +149,7 @@ public final class AppendRequestParser {
         long timeoutMillis = 0;
         String traceparent = "";
         long afterOrdinal = 0;
+        Long erasureNotices = null;
         for (int field = in.field(); field != 0; field = in.field()) {
             switch (field) {
                 case PARTITION_KEY_FIELD_NUMBER -> partitionKey = names.partitionKey();
@@ -175,11 +177,16 @@ public final class AppendRequestParser {
                 case TIMEOUT_MILLIS_FIELD_NUMBER -> timeoutMillis = in.number();
                 case TRACEPARENT_FIELD_NUMBER -> traceparent = parseTraceparent();
                 case AFTER_ORDINAL_FIELD_NUMBER -> afterOrdinal = in.number();
+                case ERASURE_NOTICES_FIELD_NUMBER -> erasureNotices = in.number();
                 default -> in.skip();
             }
         }
         if (trim != null && (areParts || !read.isEmpty())) {
             throw invalid("trim", "cannot be combined with events, or with other partition keys");
+        }
+        if (erasureNotices != null && !read.isEmpty()) {
+            conditions = conditions == null ? new ConditionParser(in, names) : conditions;
+            conditions.expectNotices(read.getFirst().stream(), erasureNotices);
         }
         Transaction transaction =
                 trim == null

@@ -21,6 +21,7 @@ import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.PartitionPosition;
 import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.StreamCondition;
+import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.KeyHashes;
 import io.ridgeline.runtime.wire.NameParser;
@@ -87,6 +88,19 @@ final class ConditionParser {
             }
         }
         in.leave(request);
+    }
+
+    /// Adds the condition that a stream has a number of notices of erasures. It is checked first.
+    void expectNotices(String stream, long count) {
+        if (count < 0) {
+            throw invalid("erasure_notices", "above 2^63");
+        }
+        expectations.addFirst(
+                new StreamExpectation(
+                        NoticeStreams.of(stream),
+                        count == 0
+                                ? new Expectation.NoStream()
+                                : new Expectation.ExactVersion(count - 1)));
     }
 
     /// {@return all conditions, the cheap ones first}

@@ -12,6 +12,7 @@ import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.position.KeyPartitions;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -104,6 +105,17 @@ public final class ParkedErrors {
     public static ByteBuffer nameOf(StreamKey parked) {
         // Names have no control characters.
         return StandardCharsets.UTF_8.encode(parked.partitionKey() + "\n" + parked.stream());
+    }
+
+    /// {@return the parked stream of an error that is not erased}
+    public static StreamKey streamOf(Events error) {
+        String[] names = StandardCharsets.UTF_8.decode(error.metadata()).toString().split("\n", 2);
+        return new StreamKey(names[0], names[1]);
+    }
+
+    /// {@return the ordinal of the event that has caused an error}
+    public static long ordinalOf(Events error) {
+        return error.idLow();
     }
 
     /// {@return parked streams with their errors, which are empty if they are erased} Blocks.

@@ -37,7 +37,7 @@ public final class UsersService extends UsersGrpc.UsersImplBase {
 
     @Override
     public void listUsers(ListUsersRequest request, StreamObserver<ListUsersResponse> observer) {
-        answer(observer, () -> calls.run(() -> node.userCommands().list()));
+        answer(observer, () -> calls.run(() -> node.userCommands().list(request)));
     }
 
     @Override

@@ -40,7 +40,9 @@ final class FetchCodec {
         EVENT,
         SEARCH,
         SELECT,
-        FIRST_VERSIONS
+        FIRST_VERSIONS,
+        /// Only from log version 7 on.
+        EVENT_KEYS
     }
 
     static <T> void list(Collection<T> values, ByteWriter out, BiConsumer<T, ByteWriter> value) {

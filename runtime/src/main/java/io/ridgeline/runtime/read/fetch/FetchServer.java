@@ -147,6 +147,7 @@ final class FetchServer {
                             out.varint(location.place());
                         });
             }
+            case EVENT_KEYS -> out.strings(reader.keysOfEvent(in.uuid(), lastIndex));
             case FIRST_VERSIONS ->
                     FetchCodec.list(
                             reader.firstVersions(

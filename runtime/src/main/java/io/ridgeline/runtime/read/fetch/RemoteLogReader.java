@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.read.fetch;
 
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.message.QueryCodec;
 import io.ridgeline.runtime.read.fetch.FetchCodec.Kind;
 import io.ridgeline.spi.codec.ByteReader;
@@ -94,6 +95,14 @@ record RemoteLogReader(FetchedPartition partition, Fetcher fetcher) implements L
     @Override
     public Optional<EventLocation> event(UUID id, long lastIndex) {
         return lookUp(null, id, lastIndex);
+    }
+
+    @Override
+    public List<String> keysOfEvent(UUID id, long lastIndex) {
+        // Until the upgrade is finished, the other node may not know this request.
+        return partition.published().logVersion() < Protocol.SAFE_DELETION
+                ? LogReader.super.keysOfEvent(id, lastIndex)
+                : ask(Kind.EVENT_KEYS, lastIndex, out -> out.uuid(id)).strings();
     }
 
     private Optional<EventLocation> lookUp(@Nullable String partitionKey, UUID id, long lastIndex) {

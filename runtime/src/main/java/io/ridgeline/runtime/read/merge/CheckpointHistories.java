@@ -2,6 +2,7 @@ package io.ridgeline.runtime.read.merge;
 
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.order.OrdinalSearch;
+import io.ridgeline.engine.state.Origin;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.ReadRefusals;
@@ -24,7 +25,7 @@ record CheckpointHistories(OpaqueCheckpoint checkpoint, @Nullable UUID original)
         if (checkpoint.ordinal() < 0) {
             return;
         }
-        // A restore cuts all partitions at one time.
+        // A restore cuts all partitions at one time, except for those that end early.
         if (original != null && selected.stream().noneMatch(this::hasSurvivor)) {
             throw new RefusedException(
                     lost(
@@ -43,8 +44,21 @@ record CheckpointHistories(OpaqueCheckpoint checkpoint, @Nullable UUID original)
                                         .formatted(partition.id()))
                                 .in(partition.id())
                                 .with("history", history));
+            } else if (endsEarly(partition)
+                    && partition.withAncestors().stream().noneMatch(this::hasSurvivor)) {
+                throw new RefusedException(
+                        lost("partition %s was restored to a position before the checkpoint"
+                                        .formatted(partition.id()))
+                                .in(partition.id()));
             }
         }
+    }
+
+    private boolean endsEarly(Partition partition) {
+        Origin origin = partition.published().origin();
+        return original != null
+                && origin != null
+                && origin.endsEarly(original, checkpoint.historyOf(partition.id()));
     }
 
     /// {@return whether an event at or after the checkpoint is from the checkpoint's history}

@@ -1,0 +1,164 @@
+package io.ridgeline.client;
+
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/// The whole history of a stream from a version on, or an error. Use it to build a state: unlike a
+/// [Read], it does not pass over trimmed events.
+///
+/// ```java
+/// client.history("account-7", "").from(snapshot.version() + 1).forEachRemaining(state::apply);
+/// ```
+///
+/// It includes all events that were acknowledged before, and leaves out
+/// [placeholders][RecordedEvent#isSkipped]. Iterating blocks, and throws [MissingEventsException]
+/// or [RidgelineException]. No call stays open between pages, so it needs no closing. Set the
+/// options first. For one thread at a time.
+public final class StreamHistory implements Iterator<RecordedEvent> {
+    private static final int PAGE_EVENTS_MAX = 1_024;
+    private static final int PAGE_BYTES_MAX = 8 << 20;
+
+    private final RidgelineClient client;
+    private final Source.OneStream source;
+    private final Queue<RecordedEvent> page = new ArrayDeque<>();
+    private long nextVersion;
+    private long endVersion = Long.MAX_VALUE;
+    private long trimmedEvents;
+    private boolean allowsTrimmed;
+    private boolean refusesPlaceholders;
+    private boolean isLinearizable = true;
+    private boolean checksEnd = true;
+    private boolean isLastPage;
+
+    StreamHistory(RidgelineClient client, Source.OneStream source) {
+        this.client = client;
+        this.source = source;
+    }
+
+    /// Starts at a version, such as the one after a snapshot. Earlier events may be missing.
+    ///
+    /// @throws IllegalArgumentException if it is negative
+    public StreamHistory from(long version) {
+        if (version < 0) {
+            throw new IllegalArgumentException("from " + version + " is below 0");
+        }
+        nextVersion = version;
+        return this;
+    }
+
+    /// Ends before a version.
+    public StreamHistory before(long version) {
+        endVersion = version;
+        return this;
+    }
+
+    /// Passes over trimmed events, and [counts them][#trimmedEvents].
+    public StreamHistory allowTrimmed() {
+        allowsTrimmed = true;
+        return this;
+    }
+
+    /// Fails at an event that is skipped or erased, instead of leaving it out.
+    public StreamHistory refusePlaceholders() {
+        refusesPlaceholders = true;
+        return this;
+    }
+
+    /// Saves round trips for a caller that checks the [#lastVersion] itself.
+    StreamHistory unchecked(boolean linearizable) {
+        isLinearizable = linearizable;
+        checksEnd = false;
+        return this;
+    }
+
+    /// {@return the last version that it has returned or passed over} At the end, an append can
+    /// expect it.
+    public long lastVersion() {
+        return nextVersion - 1;
+    }
+
+    /// {@return the number of trimmed events that it has passed over}
+    public long trimmedEvents() {
+        return trimmedEvents;
+    }
+
+    @Override
+    public boolean hasNext() {
+        while (nextVersion < endVersion) {
+            RecordedEvent event = page.peek();
+            if (event == null && isLastPage) {
+                return false;
+            } else if (event == null) {
+                fetch();
+            } else if (event.version() > nextVersion) {
+                passTrimmed(event.version());
+            } else if (!event.isSkipped()) {
+                return true;
+            } else if (refusesPlaceholders) {
+                throw new MissingEventsException(
+                        "version %d of stream %s is %s, and this reader refuses placeholders"
+                                .formatted(
+                                        nextVersion,
+                                        source.stream(),
+                                        event.isErased() ? "erased" : "skipped"));
+            } else {
+                nextVersion = page.remove().version() + 1;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public RecordedEvent next() {
+        RecordedEvent event = peek().orElseThrow();
+        nextVersion = page.remove().version() + 1;
+        return event;
+    }
+
+    /// {@return the next event, without consuming it}
+    public Optional<RecordedEvent> peek() {
+        return hasNext() ? Optional.of(page.element()) : Optional.empty();
+    }
+
+    /// {@return the remaining events}
+    public Stream<RecordedEvent> stream() {
+        return StreamSupport.stream(
+                Spliterators.spliteratorUnknownSize(this, Spliterator.ORDERED), false);
+    }
+
+    private void fetch() {
+        Read read = client.read(source).from(nextVersion).limit(PAGE_EVENTS_MAX);
+        long bytes = 0;
+        try (EventIterator events = (isLinearizable ? read.linearizable() : read).iterator()) {
+            while (bytes < PAGE_BYTES_MAX && events.hasNext()) {
+                RecordedEvent event = events.next();
+                bytes += event.sizeBytes();
+                page.add(event);
+            }
+        }
+        if (page.isEmpty() && checksEnd) {
+            // No event reveals a trim of all that were left.
+            passTrimmed(client.range(source.stream(), source.partitionKey()).firstVersion());
+        }
+        isLastPage = page.size() < PAGE_EVENTS_MAX && bytes < PAGE_BYTES_MAX;
+    }
+
+    /// Continues at the first version that a trim has left, if that is allowed.
+    void passTrimmed(long firstVersion) {
+        if (firstVersion <= nextVersion) {
+            return;
+        } else if (!allowsTrimmed) {
+            throw new MissingEventsException(
+                    "a trim has deleted versions %d to %d of stream %s; call allowTrimmed() if the later events are enough for its state"
+                            .formatted(nextVersion, firstVersion - 1, source.stream()));
+        }
+        trimmedEvents += firstVersion - nextVersion;
+        nextVersion = firstVersion;
+    }
+}

@@ -1,0 +1,114 @@
+package io.ridgeline.runtime.erasure;
+
+import io.ridgeline.runtime.access.NoticeStreams;
+import io.ridgeline.runtime.group.leader.ParkedErrors;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Ordinals;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Selects the events in other streams that can repeat the content of erased ones: the errors of
+/// parked streams, and the snapshots of the adapters. Its methods and selectors block.
+///
+/// @param logs those of all partitions
+record DerivedEvents(List<LogView> logs) {
+    /// {@return the errors with which groups have parked some streams}
+    static Selector errorsOf(Set<StreamKey> streams) {
+        Set<ByteBuffer> names =
+                streams.stream().map(ParkedErrors::nameOf).collect(Collectors.toSet());
+        return Selector.inStreams(
+                Set.of(ParkedErrors.STREAM), error -> names.contains(error.metadata()));
+    }
+
+    /// {@return the errors whose events are erased} A handler can report one after the erasure.
+    Selector errorsOfErased() {
+        Map<StreamKey, Boolean> hasNotices = new ConcurrentHashMap<>();
+        return Selector.inStreams(
+                Set.of(ParkedErrors.STREAM),
+                error -> {
+                    if (error.isErased() || error.isPurged()) {
+                        return false;
+                    }
+                    StreamKey parked = ParkedErrors.streamOf(error);
+                    StreamKey notices =
+                            new StreamKey(parked.partitionKey(), NoticeStreams.of(parked.stream()));
+                    return hasNotices.computeIfAbsent(notices, this::exists)
+                            && ofKey(parked.partitionKey())
+                                    .anyMatch(log -> isErased(log, ParkedErrors.ordinalOf(error)));
+                });
+    }
+
+    private static boolean isErased(LogView log, long ordinal) {
+        long sequence = log.ordinals().lastUpTo(ordinal, log.lastSequence());
+        for (Entry entry :
+                log.reader().transactions(sequence, Direction.BACKWARD, log.lastIndex(), 1)) {
+            for (Events event = entry.transaction().events(); event.next(); ) {
+                if (Ordinals.of(log.partition().id(), entry.transaction(), event.place())
+                        == ordinal) {
+                    return event.isErased();
+                }
+            }
+        }
+        log.requireIntact();
+        return false;
+    }
+
+    /// {@return the snapshots of some streams} The adapters for Axon 4 and Pekko keep those of
+    /// `CONTEXT/ID` in `CONTEXT-snapshots/ID`, which is its own partition key.
+    ///
+    /// @param except streams of snapshots to leave out
+    Selector snapshotsOf(Collection<StreamKey> streams, Set<StreamKey> except) {
+        Set<StreamKey> snapshots = new HashSet<>();
+        for (StreamKey stream : streams) {
+            contextOf(stream)
+                    .map(context ->
+                            context + "-snapshots" + stream.stream().substring(context.length()))
+                    .ifPresent(name -> snapshots.add(new StreamKey(name, name)));
+        }
+        snapshots.removeIf(except::contains);
+        return Selector.inStreams(snapshots, DerivedEvents::isSnapshot);
+    }
+
+    private Optional<String> contextOf(StreamKey stream) {
+        String name = stream.stream();
+        if (name.startsWith(stream.partitionKey() + "/")) {
+            return Optional.of(stream.partitionKey());
+        }
+        // The stream of a spread journal is its own key. Beside an ordinary journal, it is a
+        // namesake.
+        int slash = name.indexOf('/');
+        return slash > 0 && name.equals(stream.partitionKey())
+                ? Optional.of(name.substring(0, slash))
+                        .filter(context -> !exists(new StreamKey(context, name)))
+                : Optional.empty();
+    }
+
+    /// Other programs may use such names, too. A replaced snapshot loses its marks with its space,
+    /// but backups still have it.
+    private static boolean isSnapshot(Events event) {
+        String metadata = StandardCharsets.UTF_8.decode(event.metadata()).toString();
+        return event.isPurged()
+                || event.tags().stream().anyMatch(tag -> tag.key().equals("axon-sequence"))
+                || (metadata.contains("\"sequence-nr\":") && metadata.contains("\"serializer\":"));
+    }
+
+    private boolean exists(StreamKey stream) {
+        return ofKey(stream.partitionKey()).anyMatch(log -> log.last(stream).isPresent());
+    }
+
+    private Stream<LogView> ofKey(String key) {
+        return logs.stream().filter(log -> log.hasKey(key));
+    }
+}

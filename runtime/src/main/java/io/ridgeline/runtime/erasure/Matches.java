@@ -1,0 +1,74 @@
+package io.ridgeline.runtime.erasure;
+
+import io.ridgeline.spi.event.Erasure;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.StreamKey;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Collects the selected events of one log, for one record of an erasure at a time. For one thread.
+final class Matches {
+    private final LogView log;
+    private final RequestCut cut;
+    private Page page = new Page();
+
+    /// Read when the first erased event is found.
+    private long @Nullable [] recorded;
+
+    /// @param events the ids of those that need a record, by sequence
+    /// @param streams their streams
+    /// @param touched also the streams of those that have one already
+    record Page(SortedMap<Long, UUID> events, Set<StreamKey> streams, Set<StreamKey> touched) {
+        Page() {
+            this(new TreeMap<>(), new HashSet<>(), new HashSet<>());
+        }
+    }
+
+    Matches(LogView log, RequestCut cut) {
+        this.log = log;
+        this.cut = cut;
+    }
+
+    /// Passes on the matches. Blocks.
+    ///
+    /// @param mustStop is asked after each full page
+    void forEach(Selector selector, Consumer<Page> receiver, BooleanSupplier mustStop) {
+        selector.search(
+                log,
+                (transaction, event) -> {
+                    if (cut.covers(log.partition().id(), transaction)) {
+                        add(transaction.streams().get(event.streamPlace()), event);
+                    }
+                    if (Math.max(page.events.size(), page.touched.size()) < Erasure.EVENTS_MAX) {
+                        return true;
+                    }
+                    receiver.accept(page);
+                    page = new Page();
+                    return !mustStop.getAsBoolean();
+                });
+        receiver.accept(page);
+    }
+
+    private void add(StreamKey stream, Events event) {
+        page.touched.add(stream);
+        // A restore to an earlier time erases events, but has neither their record nor its notices.
+        if (!event.isErased() || !isRecorded(event.sequence())) {
+            page.events.put(event.sequence(), event.id());
+            page.streams.add(stream);
+        }
+    }
+
+    private boolean isRecorded(long sequence) {
+        if (recorded == null) {
+            recorded = log.recordedSequences();
+        }
+        return Arrays.binarySearch(recorded, sequence) >= 0;
+    }
+}
