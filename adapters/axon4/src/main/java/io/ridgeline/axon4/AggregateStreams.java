@@ -3,14 +3,15 @@ package io.ridgeline.axon4;
 import static java.util.Objects.requireNonNull;
 
 import io.ridgeline.adapter.Appends;
-import io.ridgeline.adapter.PagedRead;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
+import io.ridgeline.client.MissingEventsException;
 import io.ridgeline.client.Read;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.StreamHistory;
 import io.ridgeline.client.VersionConflictException;
 import java.util.Collections;
 import java.util.HashMap;
@@ -37,6 +38,8 @@ final class AggregateStreams {
 
     private final RidgelineClient client;
     private final String context;
+    private final boolean allowsTrimmed;
+    private final boolean refusesPlaceholders;
 
     /// Saves a read before each append. An outdated entry is harmless, since the server checks the
     /// version.
@@ -49,7 +52,13 @@ final class AggregateStreams {
                         }
                     });
 
-    AggregateStreams(RidgelineClient client, String context) {
+    AggregateStreams(
+            RidgelineClient client,
+            String context,
+            boolean allowsTrimmed,
+            boolean refusesPlaceholders) {
+        this.allowsTrimmed = allowsTrimmed;
+        this.refusesPlaceholders = refusesPlaceholders;
         this.client = client;
         this.context = context;
     }
@@ -158,20 +167,46 @@ final class AggregateStreams {
     }
 
     /// {@return a read that begins at a sequence number or before it}
-    private PagedRead seek(String stream, long number) {
-        Source source = Source.stream(stream, context);
-        if (number > 0) {
-            Tail tail = readTail(stream);
-            long version = tail.version() - Math.max(0, tail.sequenceNumber() - number);
-            PagedRead read = PagedRead.ofStream(client, source, version);
+    private StreamHistory seek(String stream, long number) {
+        if (number <= 0) {
+            return history(stream, 0);
+        }
+        Tail tail = readTail(stream);
+        // Without a numbered event, only the usual case is left: versions are sequence numbers.
+        long version =
+                tail.sequenceNumber() < 0
+                        ? number
+                        : Math.max(0, tail.version() - Math.max(0, tail.sequenceNumber() - number));
+        StreamHistory read = history(stream, version);
+        try {
             // Only skipped events can make this version too high.
-            if (version <= 0
-                    || read.peek()
-                            .filter(first -> StorageFormat.sequenceNumber(first) <= number)
-                            .isPresent()) {
+            if (read.peek()
+                    .filter(first -> StorageFormat.sequenceNumber(first) <= number)
+                    .isPresent()) {
                 return read;
             }
+        } catch (MissingEventsException e) {
+            // Gaps in the numbers make it too low, so the missing events may precede the number.
         }
-        return PagedRead.ofStream(client, source, 0);
+        long start =
+                client.history(stream, context).allowTrimmed().stream()
+                        .takeWhile(event -> StorageFormat.sequenceNumber(event) <= number)
+                        .mapToLong(event ->
+                                event.version()
+                                        + (StorageFormat.sequenceNumber(event) < number ? 1 : 0))
+                        .max()
+                        .orElseGet(() ->
+                                Math.min(
+                                        Math.min(version, number),
+                                        client.range(stream, context).firstVersion()));
+        return history(stream, start);
+    }
+
+    private StreamHistory history(String stream, long firstVersion) {
+        StreamHistory history = client.history(stream, context).from(firstVersion);
+        if (allowsTrimmed) {
+            history.allowTrimmed();
+        }
+        return refusesPlaceholders ? history.refusePlaceholders() : history;
     }
 }

@@ -62,7 +62,9 @@ public final class RidgelineEventStorageEngine extends AbstractEventStorageEngin
         client = builder.client;
         context = builder.context;
         offsets = client.key(context).offsets();
-        aggregates = new AggregateStreams(client, context);
+        aggregates =
+                new AggregateStreams(
+                        client, context, builder.allowsTrimmed, builder.refusesPlaceholders);
         snapshots = new Snapshots(client, context);
         imported = new ImportedIndexes(client, context, offsets);
     }
@@ -207,6 +209,8 @@ public final class RidgelineEventStorageEngine extends AbstractEventStorageEngin
     public static final class Builder extends AbstractEventStorageEngine.Builder {
         private final RidgelineClient client;
         private String context = DEFAULT_CONTEXT;
+        private boolean allowsTrimmed;
+        private boolean refusesPlaceholders;
 
         private Builder(RidgelineClient client) {
             this.client = client;
@@ -217,6 +221,19 @@ public final class RidgelineEventStorageEngine extends AbstractEventStorageEngin
         public Builder context(String name) {
             BuilderUtils.assertNonEmpty(name, "the context must not be empty");
             context = name;
+            return this;
+        }
+
+        /// Loads aggregates from the events that a trim has left. Otherwise, one that lacks events
+        /// after its snapshot fails to load.
+        public Builder allowTrimmed() {
+            allowsTrimmed = true;
+            return this;
+        }
+
+        /// Fails to load an aggregate with a skipped or erased event, instead of leaving that out.
+        public Builder refusePlaceholders() {
+            refusesPlaceholders = true;
             return this;
         }
 

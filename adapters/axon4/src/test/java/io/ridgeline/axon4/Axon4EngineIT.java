@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.axonframework.eventsourcing.utils.EventStoreTestUtils.createEvent;
 
 import io.ridgeline.adapter.testing.TestCluster;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.util.ArrayList;
@@ -89,6 +90,33 @@ class Axon4EngineIT {
 
         engine.appendEvents(createEvent("a", 2));
         assertThat(numbers("a", 1)).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void anErasedAggregateHasNoSnapshotAndCanBeginAgain() {
+        engine.appendEvents(createEvent("a", 0), createEvent("a", 1));
+        engine.storeSnapshot(createEvent("a", 1));
+        client.erasures().erase(Erase.stream(context + "/a").underKey(context));
+
+        assertThat(engine.readSnapshot("a")).isEmpty();
+        engine.appendEvents(createEvent("a", 0));
+        assertThat(numbers("a", 0)).containsExactly(0L);
+        assertThatThrownBy(() -> builder().refusePlaceholders().build().readEvents("a").hasNext())
+                .hasMessageContaining("is erased");
+    }
+
+    @Test
+    void anAggregateLoadsOnlyIfItsSnapshotCoversTheTrimmedEvents() {
+        engine.appendEvents(createEvent("a", 0), createEvent("a", 1), createEvent("a", 2));
+        for (int kept : List.of(1, 0)) {
+            client.trim(context + "/a").partitionKey(context).keepLast(kept).send();
+            for (long first : List.of(0L, 2L - kept)) {
+                assertThatThrownBy(() -> numbers("a", first))
+                        .hasMessageContaining("a trim has deleted");
+            }
+            assertThat(numbers("a", 3 - kept)).hasSize(kept);
+            assertThat(builder().allowTrimmed().build().readEvents("a").asStream()).hasSize(kept);
+        }
     }
 
     @Test

@@ -48,6 +48,7 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
     private final String context;
     private final EventConverter converter;
     private final KeyOffsets offsets;
+    private final boolean refusesTrimmed;
 
     /// Creates an engine without contacting a server.
     ///
@@ -56,6 +57,15 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
     /// @param converter converts payloads to bytes
     public RidgelineEventStorageEngine(
             RidgelineClient client, String context, EventConverter converter) {
+        this(client, context, converter, false);
+    }
+
+    private RidgelineEventStorageEngine(
+            RidgelineClient client,
+            String context,
+            EventConverter converter,
+            boolean refusesTrimmed) {
+        this.refusesTrimmed = refusesTrimmed;
         if (context.isEmpty()) {
             throw new IllegalArgumentException("the context must not be empty");
         }
@@ -63,6 +73,27 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
         this.context = context;
         this.converter = converter;
         this.offsets = client.key(context).offsets();
+    }
+
+    /// {@return an engine whose sourcing fails if a trim may have deleted one of its events} All
+    /// events of a context are in one stream, and trimmed ones lose their tags. So after a trim,
+    /// every sourcing fails that begins before the first remaining event. The check costs a round
+    /// trip.
+    public RidgelineEventStorageEngine refusingTrimmed() {
+        return new RidgelineEventStorageEngine(client, context, converter, true);
+    }
+
+    private void checkTrims(long firstOffset) {
+        long trimmed = refusesTrimmed ? client.range(context, context).firstVersion() : 0;
+        if (trimmed > 0
+                && client.read(Source.stream(context))
+                        .first()
+                        .filter(first -> offsets.of(first) <= firstOffset)
+                        .isEmpty()) {
+            throw new IllegalStateException(
+                    "a trim has deleted the first %d events of %s; omit refusingTrimmed() if no entity needs them"
+                            .formatted(trimmed, context));
+        }
     }
 
     @Override
@@ -92,7 +123,8 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
                         offsets,
                         StorageFormat.query(condition.criteria()),
                         GlobalIndexPosition.toIndex(condition.start())),
-                offsets);
+                offsets,
+                () -> checkTrims(GlobalIndexPosition.toIndex(condition.start())));
     }
 
     @Override

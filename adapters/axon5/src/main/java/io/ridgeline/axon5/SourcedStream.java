@@ -15,9 +15,13 @@ import org.axonframework.messaging.eventhandling.TerminalEventMessage;
 final class SourcedStream extends EntryStream {
     private final PagedRead events;
     private final KeyOffsets offsets;
+    private final Runnable check;
 
     /// Reads the first page.
-    SourcedStream(PagedRead events, KeyOffsets offsets) {
+    ///
+    /// @param check runs after the last event, and throws if some are missing
+    SourcedStream(PagedRead events, KeyOffsets offsets, Runnable check) {
+        this.check = check;
         this.events = events;
         this.offsets = offsets;
         peek();
@@ -28,6 +32,7 @@ final class SourcedStream extends EntryStream {
         if (events.hasNext()) {
             return Optional.of(StorageFormat.decode(events.next(), offsets));
         }
+        check.run();
         end();
         return Optional.of(
                 new SimpleEntry<>(

@@ -80,6 +80,17 @@ class Axon5EngineIT {
     }
 
     @Test
+    void sourcingFailsAfterATrimOnRequest() {
+        prepare(AppendCondition.none(), "first").commit().join();
+        SourcingCondition all = SourcingCondition.conditionFor(COURSE);
+        assertThat(engine.refusingTrimmed().source(all).reduce(0, (count, entry) -> count + 1))
+                .isCompletedWithValue(2);
+        TestCluster.ofSize(1).client().trim(context).keepLast(0).send();
+        assertThat(engine.refusingTrimmed().source(all).error().orElseThrow())
+                .hasMessageContaining("a trim has deleted");
+    }
+
+    @Test
     void aRollbackStoresNothing() {
         Transaction transaction = prepare(AppendCondition.none(), "first");
         transaction.rollback();

@@ -1,12 +1,12 @@
 package io.ridgeline.pekko;
 
 import com.typesafe.config.Config;
-import io.ridgeline.adapter.PagedRead;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.StreamHistory;
 import io.ridgeline.client.VersionConflictException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import org.apache.pekko.event.Logging;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
@@ -43,6 +43,7 @@ public final class RidgelineJournal extends AsyncWriteJournal {
     private final RidgelineClient client;
     private final Executor blocking;
     private final JournalFormat format;
+    private final Replay replay;
     private final EntityOrder order = new EntityOrder();
 
     /// Called by Pekko with the plugin's section of the configuration.
@@ -51,6 +52,7 @@ public final class RidgelineJournal extends AsyncWriteJournal {
         client = extension.client();
         blocking = extension.blocking();
         format = new JournalFormat(context().system(), config);
+        replay = new Replay(config, Logging.getLogger(context().system(), this));
     }
 
     /// Events of one actor with consecutive sequence numbers.
@@ -187,14 +189,21 @@ public final class RidgelineJournal extends AsyncWriteJournal {
             long toSequenceNr,
             long max,
             Consumer<PersistentRepr> callback) {
-        Stream<PersistentRepr> messages =
-                PagedRead.ofStream(client, format.source(persistenceId), fromSequenceNr - 1)
-                        .stream()
-                        .takeWhile(event -> JournalFormat.sequenceNr(event) <= toSequenceNr)
-                        .filter(JournalFormat::hasPayload)
-                        .limit(max)
-                        .map(format::decode);
+        StreamHistory history =
+                client.history(format.stream(persistenceId), format.key(persistenceId))
+                        .before(toSequenceNr);
         return ScalaFutures.of(
-                CompletableFuture.runAsync(() -> messages.forEachOrdered(callback), blocking));
+                CompletableFuture.runAsync(
+                        () ->
+                                replay.run(
+                                        persistenceId,
+                                        history,
+                                        fromSequenceNr,
+                                        events ->
+                                                events.filter(JournalFormat::hasPayload)
+                                                        .limit(max)
+                                                        .map(format::decode)
+                                                        .forEachOrdered(callback)),
+                        blocking));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.ridgeline.adapter.testing.TestCluster;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.VersionConflictException;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.apache.pekko.persistence.JournalProtocol;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotProtocol;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
@@ -216,6 +218,51 @@ class PekkoPluginsIT {
         assertThat(cluster.client().range(stream, stream).firstVersion()).isZero();
         ask(store, new SnapshotProtocol.DeleteSnapshot(SnapshotMetadata.apply("a", 1)));
         assertThat(cluster.client().range(stream, stream).firstVersion()).isEqualTo(2);
+    }
+
+    @Test
+    void aRecoveryFailsIfEventsAfterItsSnapshotAreTrimmed() {
+        ActorRef writer = writer("a");
+        List.of("a", "b", "c", "d", "e", "f").forEach(event -> ask(writer, event));
+        for (int kept : List.of(2, 0)) {
+            cluster.client().trim(context + "/a").partitionKey(context).keepLast(kept).send();
+            assertThat(firstReplayed(3))
+                    .isInstanceOf(JournalProtocol.ReplayMessagesFailure.class)
+                    .asString()
+                    .contains("trimmed-events");
+            assertThat(firstReplayed(7 - kept))
+                    .isNotInstanceOf(JournalProtocol.ReplayMessagesFailure.class);
+        }
+    }
+
+    private Object firstReplayed(long fromSequenceNr) {
+        return Patterns.askWithReplyTo(
+                        Persistence.get(system).journalFor("", ConfigFactory.empty()),
+                        replyTo ->
+                                new JournalProtocol.ReplayMessages(
+                                        fromSequenceNr, 9, 9, "a", replyTo),
+                        TestCluster.PATIENCE)
+                .toCompletableFuture()
+                .join();
+    }
+
+    @Test
+    void anErasureIncludesTheSnapshotsOfItsEntity() {
+        ActorRef store = Persistence.get(system).snapshotStoreFor("", ConfigFactory.empty());
+        for (String id : List.of("a", "b")) {
+            ask(writer(id), "event");
+            ask(store, new SnapshotProtocol.SaveSnapshot(SnapshotMetadata.apply(id, 1), "secret"));
+        }
+        cluster.client().erasures().erase(Erase.stream(context + "/a").underKey(context));
+        assertThat(List.of("a", "b"))
+                .map(id ->
+                        ask(
+                                        store,
+                                        new SnapshotProtocol.LoadSnapshot(
+                                                id, SnapshotSelectionCriteria.latest(), 9))
+                                .toString()
+                                .contains("secret"))
+                .containsExactly(false, true);
     }
 
     private ActorRef writer(String id) {

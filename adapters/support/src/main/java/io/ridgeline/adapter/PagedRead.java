@@ -42,7 +42,8 @@ public final class PagedRead implements Iterator<RecordedEvent> {
         this.next = Math.max(0, first);
     }
 
-    /// {@return the events of a stream from a version on}
+    /// {@return the events of a stream from a version on} It passes over trimmed ones, so build
+    /// states from [RidgelineClient#history].
     public static PagedRead ofStream(RidgelineClient client, Source stream, long firstVersion) {
         return new PagedRead(() -> client.read(stream), RecordedEvent::version, firstVersion);
     }

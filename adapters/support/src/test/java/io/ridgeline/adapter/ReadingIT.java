@@ -7,13 +7,16 @@ import io.ridgeline.adapter.testing.TestCluster;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.KeyOffsets;
+import io.ridgeline.client.MissingEventsException;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.StreamHistory;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -79,5 +82,24 @@ class ReadingIT {
                             RidgelineException.class,
                             e -> assertThat(e.code()).isEqualTo(ErrorCode.HISTORY_MISMATCH));
         }
+    }
+
+    @Test
+    void aHistoryFailsIfATrimOvertakesIt() {
+        assertThat(CLIENT.history(KEY, "").stream().map(RecordedEvent::version).toList())
+                .isEqualTo(VERSIONS);
+        String stream = TestCluster.newContext();
+        for (int i = 0; i < 2; i++) {
+            Append append = CLIENT.append(stream);
+            IntStream.range(0, 600).forEach(any -> append.event("Counted", "{}"));
+            append.send();
+        }
+        StreamHistory history = CLIENT.history(stream, "");
+        assertThat(history.next().version()).isZero();
+        CLIENT.trim(stream).keepLast(0).send();
+        assertThatThrownBy(() -> history.forEachRemaining(any -> {}))
+                .isInstanceOf(MissingEventsException.class)
+                .hasMessageContaining("to 1199");
+        assertThat(CLIENT.history(stream, "").from(1_200).hasNext()).isFalse();
     }
 }

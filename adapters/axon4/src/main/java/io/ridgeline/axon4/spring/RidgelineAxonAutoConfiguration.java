@@ -40,8 +40,14 @@ public final class RidgelineAxonAutoConfiguration {
             Configuration axon,
             Serializer snapshotSerializer,
             @Qualifier("eventSerializer") Serializer eventSerializer) {
-        return RidgelineEventStorageEngine.builder(client)
-                .context(
+        RidgelineEventStorageEngine.Builder engine = RidgelineEventStorageEngine.builder(client);
+        if (environment.getProperty("ridgeline.axon.allow-trimmed", Boolean.class, false)) {
+            engine.allowTrimmed();
+        }
+        if (environment.getProperty("ridgeline.axon.refuse-placeholders", Boolean.class, false)) {
+            engine.refusePlaceholders();
+        }
+        return engine.context(
                         environment.getProperty(
                                 "ridgeline.axon.context",
                                 RidgelineEventStorageEngine.DEFAULT_CONTEXT))
