@@ -242,4 +242,15 @@ class BackupFolderIT {
                                 .at("/restore/done"))
                 .isEqualTo(next.get("events"));
     }
+
+    @Test
+    void aFullBackupIsCreatedDespiteADamagedManifestButOnlyWithTheSameKey() throws IOException {
+        good(backup("create", "damaged", KEY, key));
+        Files.writeString(folder.resolve("damaged/backup-000001/manifest"), "damaged");
+        assertFails("BACKUP_DAMAGED", backup("create", "damaged", KEY, key));
+        assertFails("BACKUP_KEY_MISSING", backup("create", "damaged", "--full"));
+        good(backup("create", "damaged", KEY, key, "--full"));
+        assertThat(good(backup("create", "damaged", KEY, key)).get("backup").asInt()).isEqualTo(3);
+        assertFails("BACKUP_DAMAGED", backup("verify", "damaged", KEY, key));
+    }
 }

@@ -44,6 +44,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ObjectVersion;
 
 /// Backups in a real S3 server on loopback.
 class BackupS3IT {
@@ -222,6 +223,7 @@ class BackupS3IT {
                                     "60s"));
             assertThat(scrub.get("scrubbedEvents").asInt()).isEqualTo(2);
             good(command(proxy.port(), "backup", "verify", url, "--json"));
+            assertEarlierVersionsAreScrubbed(client, "--server=127.0.0.1:" + node.port());
         }
         try (S3Store store = store(port, "für später/a+b", PATIENCE)) {
             assertThat(store.list(""))
@@ -237,6 +239,37 @@ class BackupS3IT {
                 command(port, "backup", "verify", url),
                 "BACKUP_DAMAGED",
                 "backup-000002/p0-h0-0.events is missing");
+    }
+
+    private static void assertEarlierVersionsAreScrubbed(RidgelineClient client, String server) {
+        String url = "s3://versioned";
+        try (S3Client s3 = client(port)) {
+            s3.createBucket(create -> create.bucket("versioned"));
+            s3.putBucketVersioning(put ->
+                    put.bucket("versioned").versioningConfiguration(it -> it.status("Enabled")));
+            List.of("old", "new")
+                    .forEach(text ->
+                            s3.putObject(
+                                    put -> put.bucket("versioned").key("foreign"),
+                                    RequestBody.fromString(text)));
+            good(command(port, "backup", "create", url, server, "--json"));
+            s3.putBucketVersioning(put ->
+                    put.bucket("versioned").versioningConfiguration(it -> it.status("Suspended")));
+            client.erasures().erase(Erase.stream("orders-2"));
+
+            assertFails(
+                    command(port, "backup", "scrub", url, server),
+                    "earlier versions",
+                    "--delete-versions");
+            good(command(port, "backup", "scrub", url, "--offline", "--delete-versions", "--json"));
+
+            assertThat(s3.listObjectVersions(list -> list.bucket("versioned")).versions())
+                    .filteredOn(each ->
+                            !each.isLatest() && !each.key().equals("lock") && each.size() > 0)
+                    .map(ObjectVersion::key)
+                    .containsExactly("foreign");
+            good(command(port, "backup", "verify", url, "--json"));
+        }
     }
 
     @Test

@@ -9,17 +9,24 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The backups in a folder, up to the first one whose manifest is damaged.
+/// The backups in a folder. A damaged manifest makes its backup unusable, and the following ones up
+/// to the next full backup.
 public final class BackupChain {
     private final BackupFolder folder;
     private final List<Backup> backups = new ArrayList<>();
     private final boolean hasIncomplete;
     private final int first;
     private final int last;
-    private @Nullable BackupException damage;
+    private final SortedMap<Integer, BackupException> damage = new TreeMap<>();
+    private final SavedCopies copies = new SavedCopies(this);
     private @Nullable FolderErasures erasures;
 
     /// Reads the manifests.
@@ -37,32 +44,76 @@ public final class BackupChain {
         // The first backup after a prune was complete, so a missing manifest is damage there.
         hasIncomplete =
                 last > (isPruned() ? first : 0) && folder.lacks(BackupFolder.manifestPath(last));
-        try {
-            for (int number = first; number <= (hasIncomplete ? last - 1 : last); number++) {
-                String path = BackupFolder.manifestPath(number);
-                var content = folder.read(path, BackupManifest.parser());
-                Backup backup = new Backup(number, content.message(), content.file().getChecksum());
-                if (number == first && isPruned()) {
-                    if (!backup.isFull()) {
-                        throw BackupException.damaged(
-                                path, "is marked as the first, but needs earlier backups");
-                    }
-                } else if (!content.message().getPreviousChecksum().equals(lastChecksum())) {
-                    throw BackupException.damaged(path, "does not continue the backup before it");
+        for (int number = first; number < nextNumber(); number++) {
+            try {
+                add(number);
+            } catch (BackupException e) {
+                if (e.concernsKey() && backups.isEmpty()) {
+                    throw e;
                 }
-                backups.add(backup);
+                damage.put(
+                        number,
+                        e.concernsKey()
+                                ? BackupException.damaged(
+                                        BackupFolder.manifestPath(number),
+                                        "is not encrypted like the backup before it")
+                                : e);
             }
-        } catch (BackupException e) {
-            if (e.concernsKey() && backups.isEmpty()) {
-                throw e;
-            }
-            damage =
-                    e.concernsKey()
-                            ? BackupException.damaged(
-                                    BackupFolder.manifestPath(backups.getLast().number() + 1),
-                                    "is not encrypted like the backup before it")
-                            : e;
         }
+    }
+
+    private void add(int number) {
+        String path = BackupFolder.manifestPath(number);
+        var content = folder.read(path, BackupManifest.parser());
+        Backup backup = new Backup(number, content.message(), content.file().getChecksum());
+        ByteString link = backup.manifest().getPreviousChecksum();
+        Optional<Backup> before = find(number - 1);
+        if (backup.increment(0).isEmpty()
+                || (!backups.isEmpty() && !backups.getLast().cluster().equals(backup.cluster()))) {
+            throw BackupException.damaged(path, "is not a manifest of this folder's cluster");
+        } else if (number == first && !backup.isFull()) {
+            throw BackupException.damaged(path, "is the first, but needs earlier backups");
+        }
+        boolean isLinked = before.filter(each -> each.checksum().equals(link)).isPresent();
+        if (isLinked || backup.isFull()) {
+            backups.add(backup);
+        }
+        // A full backup has no link if the manifest before it was damaged at its time.
+        if (before.isPresent() && !isLinked && !(backup.isFull() && link.isEmpty())) {
+            throw BackupException.damaged(path, "does not continue the backup before it");
+        }
+    }
+
+    /// {@return the backup with a number, if it is usable}
+    Optional<Backup> find(int number) {
+        return backups.reversed().stream().filter(each -> each.number() == number).findFirst();
+    }
+
+    /// {@return the numbers of the backups that are incomplete or damaged, or build on a damaged
+    /// one}
+    List<Integer> unusableNumbers() {
+        Set<Integer> usable = backups.stream().map(Backup::number).collect(Collectors.toSet());
+        return IntStream.rangeClosed(first, last)
+                .filter(each -> !usable.contains(each))
+                .boxed()
+                .toList();
+    }
+
+    /// {@return the reason why a complete backup is unusable}
+    Optional<BackupException> damageOf(int number) {
+        return number < first || number >= nextNumber() || find(number).isPresent()
+                ? Optional.empty()
+                : Optional.of(damage.headMap(number + 1).lastEntry().getValue());
+    }
+
+    /// {@return a usable backup and those that it builds on, beginning with a full one}
+    List<Backup> neededBy(Backup backup) {
+        int end = backups.indexOf(backup);
+        int start = end;
+        while (!backups.get(start).isFull()) {
+            start--;
+        }
+        return backups().subList(start, end + 1);
     }
 
     BackupFolder folder() {
@@ -77,21 +128,25 @@ public final class BackupChain {
         return erasures;
     }
 
+    SavedCopies copies() {
+        return copies;
+    }
+
     boolean isPruned() {
         return first > 1;
     }
 
     int nextNumber() {
-        return first + backups.size();
+        return hasIncomplete ? last : last + 1;
     }
 
     /// {@return a usable backup and those after it}
     List<Backup> from(Backup backup) {
-        return backups().subList(backup.number() - first, backups.size());
+        return backups().subList(backups.indexOf(backup), backups.size());
     }
 
     ByteString lastChecksum() {
-        return backups.isEmpty() ? ByteString.EMPTY : backups.getLast().checksum();
+        return find(nextNumber() - 1).map(Backup::checksum).orElse(ByteString.EMPTY);
     }
 
     /// {@return the usable backups, oldest first}
@@ -110,7 +165,7 @@ public final class BackupChain {
 
     /// {@return the problem if a backup after the usable ones is incomplete or damaged}
     public Optional<String> unusable() {
-        return damage == null ? incomplete() : Optional.of(String.valueOf(damage.getMessage()));
+        return damageOf(nextNumber() - 1).map(BackupException::getMessage).or(this::incomplete);
     }
 
     /// {@return the error for a search that none of the usable backups satisfies}
@@ -129,16 +184,24 @@ public final class BackupChain {
     }
 
     void requireIntactManifests() {
-        if (damage != null) {
-            throw damage;
+        if (!damage.isEmpty()) {
+            throw damage.firstEntry().getValue();
+        }
+    }
+
+    /// Checks that no damaged manifest makes a backup unusable.
+    void requireUndamaged(int number) {
+        Optional<BackupException> found = damageOf(number);
+        if (found.isPresent()) {
+            throw found.get();
         }
     }
 
     /// {@return the newest backup}
     ///
-    /// @throws BackupException if there is none, or if a manifest is damaged
+    /// @throws BackupException if there is none, or if a manifest that it needs is damaged
     public Backup newest() {
-        requireIntactManifests();
+        requireUndamaged(nextNumber() - 1);
         if (backups.isEmpty()) {
             throw notFound(
                     folder
@@ -156,13 +219,14 @@ public final class BackupChain {
                     "there is no backup %d; choose one from %d to %d"
                             .formatted(number, first, newest().number()));
         }
-        return backups.get(number - first);
+        requireUndamaged(number);
+        return find(number).orElseThrow();
     }
 
     /// {@return the files with all events of a partition in a backup, in order and without gaps}
     List<EventFile> files(Backup backup, int partition) {
         List<EventFile> files = new ArrayList<>();
-        for (Backup each : backups.subList(0, backup.number() - first + 1)) {
+        for (Backup each : neededBy(backup)) {
             PartitionIncrement increment = each.increment(partition).orElse(null);
             if (increment == null) {
                 continue;
@@ -189,7 +253,7 @@ public final class BackupChain {
     /// Reads all files.
     ///
     /// @param progress receives numbers of verified events
-    /// @return a message for each damaged file, those of the oldest backup first
+    /// @return a message for each damaged file
     public List<String> verify(LongConsumer progress) {
         List<String> problems = new ArrayList<>();
         for (Backup backup : backups) {
@@ -203,9 +267,8 @@ public final class BackupChain {
                     .getMarksList()
                     .forEach(file -> check(() -> folder.marks(file), problems));
         }
-        if (damage != null) {
-            problems.add(String.valueOf(damage.getMessage()));
-        } else {
+        damage.values().forEach(each -> problems.add(String.valueOf(each.getMessage())));
+        if (damageOf(nextNumber() - 1).isEmpty()) {
             Backup newest = newest();
             newest.points()
                     .forEach(point -> check(() -> files(newest, point.getPartition()), problems));

@@ -44,6 +44,7 @@ public final class BackupCommand {
         fields.put("position", backup.position());
         fields.put("full", backup.isFull());
         fields.put("encrypted", folder.isEncrypted());
+        fields.put("hasUsers", backup.manifest().hasUsers());
         return fields;
     }
 
@@ -90,6 +91,9 @@ public final class BackupCommand {
                                     backup.addedEvents(),
                                     backup.addedBytes(),
                                     folder.isEncrypted() ? ", encrypted" : ""));
+            if (!result.usersProblem().isEmpty()) {
+                printLine("It lacks the users: " + result.usersProblem());
+            }
             if (result.notifiedNodes().isEmpty()) {
                 printLine("No node has noted its time, so their metrics do not show it.");
             }
@@ -125,13 +129,14 @@ public final class BackupCommand {
                 }
                 terminal().print(table);
             }
-            // Reports a damaged manifest after the backups before it.
+
             Backup newest = chain.newest();
             if (!common.json) {
                 printLine(
                         "cluster %s, %d founding partitions"
                                 .formatted(newest.cluster(), newest.lineage().founding().size()));
             }
+            chain.requireIntactManifests();
         }
     }
 
@@ -197,11 +202,7 @@ public final class BackupCommand {
         private CommandTally restore(BackupChain chain, Progress progress) throws IOException {
             progress.next("events checked");
             CheckedPlan checked =
-                    CheckedPlan.of(
-                            chain.folder(),
-                            RestorePlan.of(chain, chain.newest()),
-                            true,
-                            progress::add);
+                    CheckedPlan.of(RestorePlan.of(chain, chain.newest()), true, progress::add);
             CommandTally tally = checked.tally(List.of());
             progress.printing(() -> consent.require(tally, terminal()));
             TrialRestore.run(

@@ -34,7 +34,7 @@ public final class BackupException extends RuntimeException {
     static BackupException damaged(String path, String problem) {
         return new BackupException(
                 Code.BACKUP_DAMAGED,
-                "%s %s; replace it with a copy, restore an earlier backup with --backup, or back up to a new folder"
+                "%s %s; replace it with a copy, restore another backup with --backup, or run 'ridgeline backup create --full'"
                         .formatted(path, problem));
     }
 

@@ -143,6 +143,18 @@ public final class BackupFolder {
         store.sync("");
     }
 
+    /// {@return the folders of other programs that [#deleteBefore] has left}
+    List<String> foreignBefore(int backup) {
+        return pathsBefore(backup).stream().filter(path -> path.contains("/")).toList();
+    }
+
+    /// {@return the replaced or deleted files of backups that the store still keeps}
+    List<BackupStore.Version> earlierVersions() throws IOException {
+        return store.earlierVersions().stream()
+                .filter(each -> each.path().matches("(backup-[0-9]{6,9}|scrub)/[^/]+"))
+                .toList();
+    }
+
     private List<String> list(String folder) {
         try {
             return store.list(folder);
@@ -278,6 +290,11 @@ public final class BackupFolder {
 
     List<TimeMark> marks(BackupFile file) {
         return read(file, TimeMarkPage.parser()).message().getMarksList();
+    }
+
+    /// {@return the transactions in a file that no manifest needs to list}
+    List<StoredTransaction> transactionsAt(String path) {
+        return read(path, TransactionPage.parser()).message().getTransactionsList();
     }
 
     List<StoredTransaction> lateParts(BackupFile file) {

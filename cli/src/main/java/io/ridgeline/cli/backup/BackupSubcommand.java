@@ -35,7 +35,12 @@ abstract class BackupSubcommand extends Subcommand {
         BackupKey key = encryption.read(terminal());
         try (BackupStore store = openStore();
                 Progress progress = Progress.start(terminal(), !common.json, "events")) {
-            run(new BackupFolder(store, key), progress);
+            try {
+                run(new BackupFolder(store, key), progress);
+            } finally {
+                progress.printing(() ->
+                        store.warnings().forEach(each -> terminal().warn("STORE_LIMITED", each)));
+            }
             return 0;
         } catch (BackupException e) {
             throw new UserError(e.code().name(), String.valueOf(e.getMessage()), Map.of());

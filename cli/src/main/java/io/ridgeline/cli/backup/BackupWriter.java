@@ -8,12 +8,14 @@ import io.ridgeline.api.v1.BackupManifest;
 import io.ridgeline.api.v1.BackupPoint;
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.PartitionIncrement;
+import io.ridgeline.api.v1.SavedUsers;
 import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.api.v1.TransactionPage;
 import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.client.Backups;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.Users;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import java.io.Closeable;
@@ -34,6 +36,7 @@ public final class BackupWriter {
     private static final int FILE_BYTES = 4 << 20;
 
     private final Backups cluster;
+    private final Users users;
     private final BackupFolder folder;
     private final BackupChain chain;
     private final @Nullable Backup previous;
@@ -51,7 +54,12 @@ public final class BackupWriter {
     ///
     /// @param silentNodes the nodes whose time marks it lacks
     /// @param notifiedNodes the nodes that know of it
-    public record Result(Backup backup, List<String> silentNodes, List<String> notifiedNodes) {}
+    /// @param usersProblem the reason why it lacks the users; empty if it has them
+    public record Result(
+            Backup backup,
+            List<String> silentNodes,
+            List<String> notifiedNodes,
+            String usersProblem) {}
 
     private BackupWriter(
             RidgelineClient client, BackupFolder folder, boolean isFull, LongConsumer progress) {
@@ -60,10 +68,14 @@ public final class BackupWriter {
         this.folder = folder;
         this.progress = progress;
         chain = new BackupChain(folder);
-        chain.requireIntactManifests();
         number = chain.nextNumber();
-        previous = chain.backups().isEmpty() ? null : chain.newest();
-        folder.requireSameKey(number);
+        if (!isFull) {
+            chain.requireUndamaged(number - 1);
+        }
+        previous = chain.backups().isEmpty() ? null : chain.backups().getLast();
+        (previous == null ? chain.unusableNumbers() : List.of(number))
+                .forEach(folder::requireSameKey);
+        users = client.users();
         // Fixed first, however long the copy takes.
         points = BackupCut.of(client);
         // Until the upgrade is finished, the previous release must be able to restore the backup.
@@ -139,8 +151,15 @@ public final class BackupWriter {
                             manifest.putLastMarkMillis(
                                     node, Math.min(lastMillis, first.getTimeMillis()));
                         });
+        String usersProblem = "";
+        try {
+            manifest.setUsers(SavedUsers.newBuilder().addAllUsers(users.definitions()));
+        } catch (RidgelineException e) {
+            // Saving the events needs fewer rights.
+            usersProblem = String.valueOf(e.getMessage());
+        }
         Backup backup = folder.commit(number, manifest.build(), format);
-        return new Result(backup, silent, notifyNodes(backup));
+        return new Result(backup, silent, notifyNodes(backup), usersProblem);
     }
 
     private List<String> notifyNodes(Backup backup) {
@@ -217,7 +236,7 @@ public final class BackupWriter {
             files.removeIf(file -> file.getLastSequence() > shared);
         }
         if (history > point.getHistory()
-                || (!files.isEmpty() && !clusterHas(point, files.getLast()))) {
+                || (!files.isEmpty() && !continues(point, files.getLast()))) {
             throw new BackupException(
                     Code.BACKUP_MISMATCH,
                     "partition %d lacks events of backup %d, as if its disks were reset to an older state; keep this folder, and back up to a new one"
@@ -228,6 +247,17 @@ public final class BackupWriter {
         }
         files.forEach(file -> folder.requirePresent(file.getFile()));
         return files;
+    }
+
+    private boolean continues(BackupPoint point, EventFile lastSaved) {
+        try {
+            return clusterHas(point, lastSaved);
+        } catch (BackupException e) {
+            if (isFull) {
+                return true;
+            }
+            throw e;
+        }
     }
 
     private boolean clusterHas(BackupPoint point, EventFile file) {

@@ -13,13 +13,12 @@ import java.util.function.LongConsumer;
 record CheckedPlan(RestorePlan plan, RestoreGaps gaps, IncompleteTransactions cut) {
     /// @param addsLateParts whether to complete the transactions that the plan cuts
     /// @param progress receives numbers of checked events
-    static CheckedPlan of(
-            BackupFolder folder, RestorePlan plan, boolean addsLateParts, LongConsumer progress) {
-        RestoreGaps gaps = RestoreGaps.find(folder, plan, progress);
+    static CheckedPlan of(RestorePlan plan, boolean addsLateParts, LongConsumer progress) {
+        RestoreGaps gaps = RestoreGaps.find(plan, progress);
         Map<TransactionTag, List<String>> open = gaps.cutTransactions();
         RestorePlan completed = addsLateParts ? plan.completing(gaps) : plan;
         open.keySet().removeAll(completed.completions().completed());
-        return new CheckedPlan(completed, gaps, new IncompleteTransactions(open));
+        return new CheckedPlan(completed.refilling(gaps), gaps, new IncompleteTransactions(open));
     }
 
     /// @param others further shortfalls, of unknown size
@@ -31,7 +30,7 @@ record CheckedPlan(RestorePlan plan, RestoreGaps gaps, IncompleteTransactions cu
             missing.addFirst(
                     new CommandTally.Shortfall(
                             gaps.purgedEvents(),
-                            "%,d events, such as %s, were purged after a later trim, before they were saved; a backup from before that trim may have them"
+                            "%,d events, such as %s, were purged after a later trim, before they were saved; no backup in this folder has them"
                                     .formatted(gaps.purgedEvents(), gaps.examplePurged())));
         }
         missing.addAll(0, plan.erasures().unreadable());

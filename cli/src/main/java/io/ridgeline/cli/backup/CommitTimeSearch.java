@@ -8,6 +8,7 @@ import io.ridgeline.spi.storage.support.Placeholders;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the end of a partition at a time, by the commit times in its files.
@@ -21,7 +22,10 @@ final class CommitTimeSearch {
     record End(long lastSequence, boolean isExact) {}
 
     /// @param files all files of the partition
-    static End find(BackupFolder folder, List<EventFile> files, Instant time) {
+    static End find(
+            Function<EventFile, List<StoredTransaction>> reader,
+            List<EventFile> files,
+            Instant time) {
         long ordinal =
                 Ordinals.lastAtMicros(
                         ChronoUnit.MICROS.between(
@@ -32,7 +36,7 @@ final class CommitTimeSearch {
         End end = new End(-1, true);
         while (above - below > 1) {
             int middle = (below + above) >>> 1;
-            End found = findIn(folder, files, middle, ordinal);
+            End found = findIn(reader, files, middle, ordinal);
             if (found == null) {
                 above = middle;
             } else {
@@ -45,9 +49,12 @@ final class CommitTimeSearch {
 
     /// {@return the end within a file; null if all of it is later}
     private static @Nullable End findIn(
-            BackupFolder folder, List<EventFile> files, int file, long ordinal) {
+            Function<EventFile, List<StoredTransaction>> reader,
+            List<EventFile> files,
+            int file,
+            long ordinal) {
         End end = null;
-        for (StoredTransaction stored : folder.transactions(files.get(file))) {
+        for (StoredTransaction stored : reader.apply(files.get(file))) {
             Transaction transaction = Transaction.parse(stored.getPayload().asReadOnlyByteBuffer());
             if (transaction.commitTime() > ordinal) {
                 break;
@@ -62,7 +69,7 @@ final class CommitTimeSearch {
                             ? end
                             : file == 0
                                     ? new End(-1, false)
-                                    : findIn(folder, files, file - 1, ordinal);
+                                    : findIn(reader, files, file - 1, ordinal);
             if (before == null || before.lastSequence() + 1 != stored.getFirstSequence()) {
                 break;
             }

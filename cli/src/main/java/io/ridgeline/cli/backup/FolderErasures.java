@@ -3,12 +3,10 @@ package io.ridgeline.cli.backup;
 import io.ridgeline.api.v1.BackupPoint;
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.PartitionIncrement;
-import io.ridgeline.api.v1.TransactionPage;
 import io.ridgeline.cli.output.CommandTally;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /// The erasures that a folder knows of: those in any of its backups, even in one that is
 /// incomplete, or whose end a recovery has given up.
@@ -28,16 +26,13 @@ record FolderErasures(KnownErasures known, List<CommandTally.Shortfall> unreadab
                 }
             }
         }
-        if (chain.unusable().isPresent()) {
-            IntStream.rangeClosed(chain.nextNumber(), chain.folder().lastNumber())
-                    .forEach(backup -> found.addUnusable(chain.folder(), backup));
-        }
+        chain.unusableNumbers().forEach(backup -> found.addUnusable(chain.folder(), backup));
         return found;
     }
 
     private void add(BackupChain chain, BackupPoint point, EventFile file) {
         try {
-            known.add(point.getPartition(), chain.folder().transactions(file));
+            known.add(point.getPartition(), chain.copies().read(point, file));
         } catch (BackupException e) {
             if (!hasLaterCopy(chain, point, file)) {
                 unreadable.add(
@@ -71,12 +66,8 @@ record FolderErasures(KnownErasures known, List<CommandTally.Shortfall> unreadab
     private void add(BackupFolder folder, UnlistedFile file) {
         try {
             file.partition()
-                    .ifPresent(partition ->
-                            known.add(
-                                    partition,
-                                    folder.read(file.path(), TransactionPage.parser())
-                                            .message()
-                                            .getTransactionsList()));
+                    .ifPresent(
+                            partition -> known.add(partition, folder.transactionsAt(file.path())));
         } catch (BackupException _) {
             // Its backup is reported as unusable.
         }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.UUID;
 
 /// The events that some records of [Erasure]s name. They are matched by partition, sequence and id,
 /// since a recovery gives the same sequence to another event. Takes 80 bytes for each.
@@ -42,16 +43,20 @@ final class KnownErasures {
             if (Erasure.isIn(transaction)) {
                 Erasure.of(transaction)
                         .events()
-                        .forEach((sequence, id) ->
-                                byPartition
-                                        .computeIfAbsent(partition, _ -> new TreeSet<>(ORDER))
-                                        .add(
-                                                new Named(
-                                                        sequence,
-                                                        id.getMostSignificantBits(),
-                                                        id.getLeastSignificantBits())));
+                        .forEach((sequence, id) -> add(partition, sequence, id));
             }
         }
+    }
+
+    /// Adds an event.
+    void add(int partition, long sequence, UUID id) {
+        byPartition
+                .computeIfAbsent(partition, _ -> new TreeSet<>(ORDER))
+                .add(
+                        new Named(
+                                sequence,
+                                id.getMostSignificantBits(),
+                                id.getLeastSignificantBits()));
     }
 
     /// {@return the number of erased events}

@@ -45,6 +45,15 @@ final class PruneCommand extends BackupSubcommand {
             verify(plan, progress);
         }
         progress.close();
+        if (!confirmation.dryRun) {
+            folder.foreignBefore(plan.keptFrom())
+                    .forEach(path ->
+                            terminal()
+                                    .warn(
+                                            "FOREIGN_FOLDER",
+                                            path
+                                                    + " is not part of a backup, so it stays; delete it yourself"));
+        }
         print(plan, keepFrom);
     }
 
@@ -71,7 +80,7 @@ final class PruneCommand extends BackupSubcommand {
             printJson(
                     new JsonFields()
                             .put("dryRun", confirmation.dryRun)
-                            .put("deletedBackups", plan.deleted().size())
+                            .put("deletedBackups", plan.deletedCount())
                             .put("deletedBytes", bytes)
                             .put("keptBackups", plan.kept().size())
                             .put("firstBackup", plan.first().number())
@@ -82,8 +91,8 @@ final class PruneCommand extends BackupSubcommand {
                 "%s %,d of %,d backups (%,d bytes); the oldest that stays is backup %d of %s"
                         .formatted(
                                 confirmation.dryRun ? "would delete" : "deleted",
-                                plan.deleted().size(),
-                                plan.chain().backups().size(),
+                                plan.deletedCount(),
+                                plan.deletedCount() + plan.kept().size(),
                                 bytes,
                                 plan.first().number(),
                                 plan.first().time()));

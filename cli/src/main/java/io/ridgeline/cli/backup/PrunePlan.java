@@ -9,15 +9,18 @@ import java.util.function.LongConsumer;
 /// The backups to delete from a folder: those before the last full backup that is older than a
 /// time. The state of every later time stays restorable.
 ///
-/// @param first the oldest backup to keep
+/// @param first the oldest usable backup to keep
+/// @param keptFrom the number of the oldest backup to keep, usable or not
 /// @param hasWork whether anything is to be deleted, which includes the rest of an interrupted
 ///   prune
-record PrunePlan(BackupChain chain, Backup first, boolean hasWork) {
-    /// @throws BackupException if there is no backup, or a manifest is damaged
+record PrunePlan(BackupChain chain, Backup first, int keptFrom, boolean hasWork) {
+    /// @throws BackupException if there is no backup, or the newest is unusable
     static PrunePlan of(BackupFolder folder, Instant keepFrom) {
         BackupChain chain = new BackupChain(folder);
         var _ = chain.newest();
         Backup first = chain.backups().getFirst();
+        // Damaged backups before it still have events, so they stay as long as intact ones would.
+        int keptFrom = folder.firstNumber();
         for (Backup each : chain.backups()) {
             // Stops at the first recent one, since a clock may have been set back after it.
             if (each.time().isAfter(keepFrom)) {
@@ -26,13 +29,20 @@ record PrunePlan(BackupChain chain, Backup first, boolean hasWork) {
             // Release 7dbcdf86 cannot read a pruned folder.
             if (each.isFull() && each.hasCommitTimes()) {
                 first = each;
+                keptFrom = each.number();
             }
         }
-        return new PrunePlan(chain, first, !folder.pathsBefore(first.number()).isEmpty());
+        return new PrunePlan(chain, first, keptFrom, !folder.pathsBefore(keptFrom).isEmpty());
     }
 
     List<Backup> deleted() {
         return chain.backups().stream().filter(each -> each.number() < first.number()).toList();
+    }
+
+    /// {@return the number of backups to delete, including unusable ones}
+    long deletedCount() {
+        return deleted().size()
+                + chain.unusableNumbers().stream().filter(each -> each < keptFrom).count();
     }
 
     List<Backup> kept() {
@@ -54,6 +64,6 @@ record PrunePlan(BackupChain chain, Backup first, boolean hasWork) {
 
     /// Deletes the backups. The caller holds the lock of the folder.
     void execute() throws IOException {
-        chain.folder().deleteBefore(first.number());
+        chain.folder().deleteBefore(keptFrom);
     }
 }

@@ -95,7 +95,7 @@ final class Replacements {
         SortedSet<String> subfolders = new TreeSet<>();
         for (String name : names) {
             String[] parts = name.split(SEPARATOR, 2);
-            if (parts.length == 2) {
+            if (parts.length == 2 && parts[0].startsWith("backup-")) {
                 store.write(parts[0] + "/" + parts[1], store.read(FOLDER + "/" + name));
                 subfolders.add(parts[0]);
             }

@@ -8,11 +8,15 @@ import io.ridgeline.cli.command.TimeOptions;
 import io.ridgeline.cli.events.IncompleteTransactions;
 import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.Progress;
+import io.ridgeline.client.Erase;
+import io.ridgeline.client.EventKey;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -66,32 +70,82 @@ public final class RestoreCommand extends BackupSubcommand {
             description = "Check the backup and the cluster, and change nothing.")
     boolean dryRun;
 
+    @Option(
+            names = "--users",
+            description =
+                    "Also add the users of the newest backup that the cluster lacks, with their tokens.")
+    boolean addsUsers;
+
     @Override
     void run(BackupFolder folder, Progress progress) {
         BackupChain chain = new BackupChain(folder);
         RestorePlan plan = plan(chain);
         IncompleteTransactions cut;
         CommandTally tally;
+        Optional<UserRestore> users = UserRestore.of(chain);
+        if (addsUsers && users.isEmpty()) {
+            throw chain.notFound(
+                    "no backup has the users, which only an admin can save; omit --users, and add them with 'ridgeline user add'");
+        }
         try (RidgelineClient client = server.connectPatiently(terminal())) {
             // An unfit cluster is refused before all files are read.
             new Restorer(client, plan).check();
+            if (addsUsers) {
+                users = users.map(all -> all.missingIn(client.users()));
+            }
             progress.next("events checked");
             // A position asks for exactly its events.
-            CheckedPlan checked = CheckedPlan.of(folder, plan, position == null, progress::add);
+            CheckedPlan checked = CheckedPlan.of(plan, position == null, progress::add);
             plan = checked.plan();
             cut = checked.cut();
             tally = checked.tally(unusableBackups(chain, plan));
             if (!dryRun) {
                 progress.printing(() -> consent.require(tally, terminal()));
                 new Restorer(client, plan).restore(counter(progress));
+                progress.close();
+                repeatErasures(client, checked.gaps().erasedLater());
+                if (addsUsers) {
+                    consent.require(users.orElseThrow().addTo(client.users()), terminal());
+                }
             }
         }
         progress.close();
-        print(plan, tally, cut);
+        chain.copies()
+                .bypassed()
+                .forEach(path ->
+                        terminal()
+                                .warn(
+                                        BackupException.Code.BACKUP_DAMAGED.name(),
+                                        path
+                                                + " is damaged, but other backups have its events; run 'ridgeline backup verify'"));
+        print(plan, tally, cut, users);
         if (dryRun) {
             terminal().flush();
             consent.require(tally, terminal());
         }
+    }
+
+    /// The events have come back without their content, but projections that continue from the
+    /// restored time still need the notices.
+    private void repeatErasures(RidgelineClient client, List<EventKey> events) {
+        try {
+            var _ = client.erasures().erase(Erase.events(events).keepingSnapshots());
+        } catch (RidgelineException e) {
+            terminal()
+                    .warn(
+                            ConsentOption.INCOMPLETE,
+                            "%,d events are restored as erased, but may lack their notices; repeat the restore with the role eraser: %s"
+                                    .formatted(events.size(), e.getMessage()));
+        }
+    }
+
+    private String describe(UserRestore users) {
+        return (!addsUsers
+                        ? "%,d users of backup %d are left out; --users adds them"
+                        : dryRun
+                                ? "would add %,d users of backup %d"
+                                : "added %,d users of backup %d")
+                .formatted(users.users().size(), users.backup());
     }
 
     private List<CommandTally.Shortfall> unusableBackups(BackupChain chain, RestorePlan plan) {
@@ -116,7 +170,11 @@ public final class RestoreCommand extends BackupSubcommand {
         return missing;
     }
 
-    private void print(RestorePlan plan, CommandTally tally, IncompleteTransactions cut) {
+    private void print(
+            RestorePlan plan,
+            CommandTally tally,
+            IncompleteTransactions cut,
+            Optional<UserRestore> users) {
         if (common.json) {
             JsonFields fields = new JsonFields();
             fields.put("restored", !dryRun);
@@ -125,6 +183,10 @@ public final class RestoreCommand extends BackupSubcommand {
             fields.put("copiedEvents", counted());
             fields.put("position", plan.position());
             fields.put("incompleteTransactions", cut.toJson());
+            fields.put(
+                    "users",
+                    users.filter(_ -> addsUsers).map(UserRestore::names).orElse(List.of()));
+            fields.put("retentionPaused", !dryRun);
             fields.putAll(tally.fields());
             printJson(fields);
         } else {
@@ -142,6 +204,11 @@ public final class RestoreCommand extends BackupSubcommand {
                                 .formatted(plan.completions().events()));
             }
             cut.print(terminal());
+            users.filter(each -> addsUsers || !each.users().isEmpty())
+                    .ifPresent(each -> printLine(describe(each)));
+            printLine(
+                    "retention %s paused until 'ridgeline retention resume'; check the rules and the consumer groups first"
+                            .formatted(dryRun ? "would be" : "is"));
         }
     }
 

@@ -2,7 +2,9 @@ package io.ridgeline.cli.backup;
 
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.StoredTransaction;
+import io.ridgeline.client.EventKey;
 import io.ridgeline.client.TransactionTag;
+import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -27,7 +29,6 @@ public final class RestoreGaps {
     /// erased.
     private static final int LATE_PAGES_MAX = 2;
 
-    private final BackupFolder folder;
     private final RestorePlan plan;
 
     /// The result of the last restored trim of each stream.
@@ -35,6 +36,7 @@ public final class RestoreGaps {
 
     private final Map<TransactionTag, Parts> open = new LinkedHashMap<>();
     private final Set<Part> withoutContent = new LinkedHashSet<>();
+    private final Map<Place, EventKey> erasedLater = new LinkedHashMap<>();
     private boolean hasErased;
     private long purgedEvents;
     private String examplePurged = "";
@@ -47,8 +49,10 @@ public final class RestoreGaps {
     /// @param keys the partition key of each
     private record Parts(long createdMicros, List<String> keys) {}
 
-    private RestoreGaps(BackupFolder folder, RestorePlan plan) {
-        this.folder = folder;
+    /// The place of an event in the original cluster.
+    private record Place(int partition, long sequence) {}
+
+    private RestoreGaps(RestorePlan plan) {
         this.plan = plan;
     }
 
@@ -56,8 +60,8 @@ public final class RestoreGaps {
     ///
     /// @param progress receives numbers of checked events
     /// @throws BackupException if a file is damaged
-    public static RestoreGaps find(BackupFolder folder, RestorePlan plan, LongConsumer progress) {
-        RestoreGaps gaps = new RestoreGaps(folder, plan);
+    public static RestoreGaps find(RestorePlan plan, LongConsumer progress) {
+        RestoreGaps gaps = new RestoreGaps(plan);
         for (Part part : gaps.interleavedFiles()) {
             for (Transaction transaction : gaps.transactions(part)) {
                 gaps.note(part, transaction);
@@ -84,7 +88,7 @@ public final class RestoreGaps {
     }
 
     private List<Transaction> transactions(Part part) {
-        return folder.transactions(part.file()).stream()
+        return plan.saved(part.partition(), part.file()).stream()
                 .filter(each -> each.getLastSequence() <= plan.lastSequence(part.partition()))
                 .map(StoredTransaction::getPayload)
                 .map(payload -> Transaction.parse(payload.asReadOnlyByteBuffer()))
@@ -92,7 +96,13 @@ public final class RestoreGaps {
     }
 
     private void note(Part part, Transaction transaction) {
-        if (transaction.isTrim()) {
+        if (Erasure.isIn(transaction)) {
+            Erasure.of(transaction)
+                    .events()
+                    .keySet()
+                    .forEach(sequence -> erasedLater.remove(new Place(part.partition(), sequence)));
+            return;
+        } else if (transaction.isTrim()) {
             firstVersions.merge(
                     Trim.of(transaction).stream(), Trim.firstVersion(transaction), Math::max);
             return;
@@ -103,6 +113,12 @@ public final class RestoreGaps {
             if (event.isPurged() || event.isErased()) {
                 withoutContent.add(part);
                 hasErased |= event.isErased();
+            }
+            if ((event.isErased() || plan.erasures().known().isDue(part.partition(), event))
+                    && !transaction.partitionKey().startsWith("$")) {
+                erasedLater.put(
+                        new Place(part.partition(), event.sequence()),
+                        new EventKey(transaction.partitionKey(), event.id()));
             }
         }
     }
@@ -159,9 +175,13 @@ public final class RestoreGaps {
     private void examineWithoutContent() {
         Map<Long, List<Parts>> openAt =
                 open.values().stream().collect(Collectors.groupingBy(Parts::createdMicros));
+        RestorePlan refilled = plan.refilling(this);
         for (Part part : withoutContent) {
-            for (Transaction transaction : transactions(part)) {
-                notePurged(part.partition(), transaction);
+            refilled.transactions(part.partition(), part.file()).stream()
+                    .filter(each -> each.getLastSequence() <= plan.lastSequence(part.partition()))
+                    .forEach(this::notePurged);
+            for (Transaction transaction :
+                    open.isEmpty() ? List.<Transaction>of() : transactions(part)) {
                 Events first = transaction.firstEvent();
                 if ((first.isPurged() || first.isErased())
                         && LateParts.tagOf(transaction).isEmpty()) {
@@ -177,17 +197,36 @@ public final class RestoreGaps {
                                 || each.getValue().keys().size() >= each.getKey().events());
     }
 
-    private void notePurged(int partition, Transaction transaction) {
+    private void notePurged(StoredTransaction stored) {
+        Transaction transaction = Transaction.parse(stored.getPayload().asReadOnlyByteBuffer());
         for (Events event = transaction.events(); event.next(); ) {
-            StreamKey stream = transaction.streams().get(event.streamPlace());
-            if (event.isPurged()
-                    && !plan.erasures().known().isDue(partition, event)
-                    && event.version() >= firstVersions.getOrDefault(stream, 0L)
-                    && purgedEvents++ == 0) {
+            if (isLacking(transaction, event) && purgedEvents++ == 0) {
                 examplePurged =
-                        "version %d of stream '%s'".formatted(event.version(), stream.stream());
+                        "version %d of stream '%s'".formatted(event.version(), event.stream());
             }
         }
+    }
+
+    /// {@return the number of purged events in a transaction that no restored trim deletes}
+    long countLacking(StoredTransaction stored) {
+        Transaction transaction = Transaction.parse(stored.getPayload().asReadOnlyByteBuffer());
+        long count = 0;
+        for (Events event = transaction.events(); event.next(); ) {
+            count += isLacking(transaction, event) ? 1 : 0;
+        }
+        return count;
+    }
+
+    private boolean isLacking(Transaction transaction, Events event) {
+        return event.isPurged()
+                && event.version()
+                        >= firstVersions.getOrDefault(
+                                transaction.streams().get(event.streamPlace()), 0L);
+    }
+
+    /// {@return the restored events whose erasure, with its notices, follows the end of the plan}
+    List<EventKey> erasedLater() {
+        return List.copyOf(erasedLater.values());
     }
 
     /// {@return the cut transaction to which an erased part belongs, judging by its time}

@@ -11,6 +11,9 @@ import io.ridgeline.api.v1.TimeMark;
 import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.client.Lineage;
 import io.ridgeline.client.Position;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Ordinals;
+import io.ridgeline.spi.event.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,32 +22,49 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The events to restore: those of one backup, up to a sequence in each partition. It has the
 /// children of a split or merge only if it has their parents up to their ends. The factories throw
 /// [BackupException] if the folder does not have them.
 public final class RestorePlan {
+    /// See `AncestorHistory.history` in `backup.proto`.
+    private static final int EARLY_END = Integer.MAX_VALUE;
+
     private final BackupChain chain;
     private final Backup backup;
     private final SortedMap<Integer, Long> lastSequences;
     private final Completions completions;
     private final String id;
 
+    /// Counts the purged events of a transaction that the restore needs.
+    private final ToLongFunction<StoredTransaction> lacking;
+
+    /// The partitions that lack events from before the newest restored one.
+    private final Set<Integer> endingEarly;
+
     private RestorePlan(BackupChain chain, Backup backup, SortedMap<Integer, Long> wanted) {
-        this(chain, backup, wanted, Completions.NONE);
+        this(chain, backup, wanted, Completions.NONE, _ -> 0, Set.of());
     }
 
     private RestorePlan(
             BackupChain chain,
             Backup backup,
             SortedMap<Integer, Long> wanted,
-            Completions completions) {
+            Completions completions,
+            ToLongFunction<StoredTransaction> lacking,
+            Set<Integer> endingEarly) {
         this.completions = completions;
+        this.lacking = lacking;
+        this.endingEarly = endingEarly;
         this.chain = chain;
         this.backup = backup;
         this.lastSequences = consistent(backup, wanted);
@@ -61,7 +81,19 @@ public final class RestorePlan {
 
     /// {@return the same plan, with the late parts of the transactions that it cuts}
     RestorePlan completing(RestoreGaps gaps) {
-        return new RestorePlan(chain, backup, lastSequences, Completions.find(this, gaps));
+        return new RestorePlan(
+                chain, backup, lastSequences, Completions.find(this, gaps), lacking, endingEarly);
+    }
+
+    /// {@return the same plan, which takes the purged events that it needs from other backups}
+    RestorePlan refilling(RestoreGaps gaps) {
+        return new RestorePlan(
+                chain, backup, lastSequences, completions, gaps::countLacking, endingEarly);
+    }
+
+    /// {@return the transactions in a file as they were saved}
+    List<StoredTransaction> saved(int partition, EventFile file) {
+        return chain.copies().read(backup.point(partition), file);
     }
 
     /// {@return the erasures to apply, which include those after the end of the plan}
@@ -71,7 +103,14 @@ public final class RestorePlan {
 
     /// {@return the transactions in a file as they are restored: without erased content}
     List<StoredTransaction> transactions(int partition, EventFile file) {
-        return erasures().known().apply(partition, chain.folder().transactions(file));
+        return chain.copies()
+                .fullest(
+                        backup.point(partition),
+                        file,
+                        each ->
+                                each.getLastSequence() > lastSequence(partition)
+                                        ? 0
+                                        : lacking.applyAsLong(each));
     }
 
     Completions completions() {
@@ -86,7 +125,7 @@ public final class RestorePlan {
         for (EventFile file : chain.files(backup, partition)) {
             if (file.getLastSequence() > last) {
                 pages.add(() ->
-                        folder.transactions(file).stream()
+                        saved(partition, file).stream()
                                 .filter(each -> each.getFirstSequence() > last)
                                 .toList());
             }
@@ -157,6 +196,10 @@ public final class RestorePlan {
                     "the backups before %s were pruned; choose a later time, or add --approximate to restore the events of %s that backup %d still has"
                             .formatted(oldest.time(), time, oldest.number()));
         }
+        if (!approximate && backup.points().stream().anyMatch(each -> each.getHistory() > 0)) {
+            // The backup before it may have events of that time that a recovery has given up.
+            chain.requireUndamaged(backup.number() - 1);
+        }
         SortedMap<Integer, PointInTime> ends = new TreeMap<>();
         backup.points()
                 .forEach(point ->
@@ -167,7 +210,7 @@ public final class RestorePlan {
             try {
                 addMarks(chain, each, ends);
             } catch (BackupException e) {
-                if (each.number() <= backup.number()) {
+                if (chain.neededBy(backup).contains(each)) {
                     throw e;
                 }
             }
@@ -186,7 +229,9 @@ public final class RestorePlan {
                     point.getClock() == 0
                             ? new CommitTimeSearch.End(point.getLastSequence(), false)
                             : CommitTimeSearch.find(
-                                    chain.folder(), chain.files(backup, partition), time);
+                                    file -> chain.copies().read(point, file),
+                                    chain.files(backup, partition),
+                                    time);
             if (end.isExact()) {
                 marked.put(partition, end.lastSequence());
                 ends.remove(partition);
@@ -251,10 +296,8 @@ public final class RestorePlan {
                                 partition,
                                 place.sequence() < 0
                                         ? -1
-                                        : endOfTransaction(
-                                                chain.folder(),
-                                                chain.files(backup, partition),
-                                                place.sequence())));
+                                        : transactionAt(chain, backup, partition, place.sequence())
+                                                .getLastSequence()));
         completeAncestors(backup, position.partitions().keySet(), ends);
         for (BackupPoint point : backup.points()) {
             int partition = point.getPartition();
@@ -267,7 +310,35 @@ public final class RestorePlan {
                                 .formatted(partition, partition));
             }
         }
-        return new RestorePlan(chain, backup, ends);
+        return new RestorePlan(chain, backup, ends).markingEarlyEnds();
+    }
+
+    /// Unlike a time, a position need not be a cut of the cluster order.
+    private RestorePlan markingEarlyEnds() {
+        long newest =
+                partitions(lastSequences, last -> last >= 0).stream()
+                        .filter(each -> lastSequenceBeforeEnd(each) >= 0)
+                        .mapToLong(each -> ordinalAt(each, lastSequenceBeforeEnd(each)))
+                        .max()
+                        .orElse(-1);
+        Set<Integer> early =
+                lineage().live().stream()
+                        .filter(each ->
+                                lastSequence(each) < backup.point(each).getLastSequence()
+                                        && ordinalAt(each, lastSequence(each) + 1) < newest)
+                        .collect(Collectors.toSet());
+        return new RestorePlan(chain, backup, lastSequences, completions, lacking, early);
+    }
+
+    /// {@return the first ordinal of the transaction with an event}
+    private long ordinalAt(int partition, long sequence) {
+        return Ordinals.of(
+                new PartitionId(partition),
+                Transaction.parse(
+                        transactionAt(chain, backup, partition, sequence)
+                                .getPayload()
+                                .asReadOnlyByteBuffer()),
+                0);
     }
 
     private static boolean contains(Backup backup, Position position) {
@@ -282,16 +353,15 @@ public final class RestorePlan {
                                                 each.getValue().history()));
     }
 
-    private static long endOfTransaction(
-            BackupFolder folder, List<EventFile> files, long sequence) {
+    private static StoredTransaction transactionAt(
+            BackupChain chain, Backup backup, int partition, long sequence) {
         EventFile file =
-                files.stream()
+                chain.files(backup, partition).stream()
                         .filter(each -> each.getLastSequence() >= sequence)
                         .findFirst()
                         .orElseThrow();
-        return folder.transactions(file).stream()
-                .mapToLong(StoredTransaction::getLastSequence)
-                .filter(last -> last >= sequence)
+        return chain.copies().read(backup.point(partition), file).stream()
+                .filter(each -> each.getLastSequence() >= sequence)
                 .findFirst()
                 .orElseThrow();
     }
@@ -387,6 +457,20 @@ public final class RestorePlan {
                                                 Math.min(
                                                         each.getLastSequence(),
                                                         lastSequence(partition)))));
+        if (endingEarly.contains(partition)) {
+            Stream.concat(
+                            Stream.of(own.getCluster()),
+                            own.getAncestorsList().stream()
+                                    .filter(each ->
+                                            each.getLastSequence() > lastSequence(partition))
+                                    .map(AncestorHistory::getCluster))
+                    .distinct()
+                    .forEach(cluster ->
+                            request.addAncestorsBuilder()
+                                    .setCluster(cluster)
+                                    .setHistory(EARLY_END)
+                                    .setLastSequence(-1));
+        }
         return request.build();
     }
 }

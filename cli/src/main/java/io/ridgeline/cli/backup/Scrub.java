@@ -58,7 +58,7 @@ final class Scrub {
     /// The caller holds the lock of the folder, unless this is a dry run.
     ///
     /// @param stepBytes the size of the new files after which a step ends
-    /// @throws BackupException if there is no backup, or a manifest is damaged
+    /// @throws BackupException if there is no backup, or the newest is unusable
     Scrub(BackupChain chain, KnownErasures erasures, boolean isDryRun, long stepBytes) {
         var _ = chain.newest();
         this.chain = chain;
@@ -83,6 +83,15 @@ final class Scrub {
             progress.accept(checkedFiles - before);
         }
         scrubUnlisted(UnlistedFile.of(folder, chain.nextNumber()));
+        for (int number : chain.unusableNumbers()) {
+            chain.damageOf(number)
+                    .ifPresent(damage ->
+                            problems.add(
+                                    new CommandTally.Shortfall(
+                                            0,
+                                            "backup %d keeps erased content until it is repaired or pruned: %s"
+                                                    .formatted(number, damage.getMessage()))));
+        }
         endStep();
         return new Result(
                 scrubbedEvents,
@@ -92,11 +101,14 @@ final class Scrub {
     }
 
     private void finishPrune() throws IOException {
-        int first = backups.getFirst().number();
+        int first = folder.firstNumber();
         List<String> remains = folder.pathsBefore(first);
         deletedFiles += remains.stream().filter(path -> path.contains("/")).count();
         if (!remains.isEmpty() && !isDryRun) {
             folder.deleteBefore(first);
+            List<String> foreign = folder.foreignBefore(first);
+            deletedFiles -= foreign.size();
+            foreign.forEach(this::reportForeign);
         }
     }
 
@@ -135,14 +147,18 @@ final class Scrub {
             } else if (file.partition().isPresent()) {
                 scrubUnlisted(file.partition().getAsInt(), file);
             } else if (!file.hasTimeMarks()) {
-                checkedFiles++;
-                problems.add(
-                        new CommandTally.Shortfall(
-                                1,
-                                file.path()
-                                        + " is not a file of a backup, and may have erased content; delete it or move it away"));
+                reportForeign(file.path());
             }
         }
+    }
+
+    private void reportForeign(String path) {
+        checkedFiles++;
+        problems.add(
+                new CommandTally.Shortfall(
+                        1,
+                        path
+                                + " is not a file of a backup, and may have erased content; delete it or move it away"));
     }
 
     private void scrubUnlisted(int partition, UnlistedFile file) throws IOException {
@@ -201,7 +217,12 @@ final class Scrub {
         ByteString previous = ByteString.EMPTY;
         for (int i = 0; i < backups.size(); i++) {
             Backup backup = backups.get(i);
-            BackupManifest manifest = updated(backup.manifest(), previous);
+            BackupManifest manifest =
+                    updated(
+                            backup.manifest(),
+                            i > 0 && backups.get(i - 1).number() == backup.number() - 1
+                                    ? previous
+                                    : ByteString.EMPTY);
             if (!manifest.equals(backup.manifest())) {
                 String path = BackupFolder.manifestPath(backup.number());
                 Format format = folder.read(path, BackupManifest.parser()).format();

@@ -4,14 +4,19 @@ import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.BackupPoint;
 import io.ridgeline.api.v1.PartitionIncrement;
 import io.ridgeline.api.v1.StoredTransaction;
+import io.ridgeline.cli.backup.store.BackupStore;
 import io.ridgeline.cli.command.ConsentOption;
 import io.ridgeline.cli.command.ServerOptions;
+import io.ridgeline.cli.events.TagConverter;
 import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Tag;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,9 +34,9 @@ final class ScrubCommand extends BackupSubcommand {
     private static final List<String> OUT_OF_REACH =
             List.of(
                     "copies and snapshots of this folder, and folders of other clusters, such as the one that this cluster was restored from",
-                    "earlier versions of objects, if an S3 bucket keeps them",
+                    "replicas of an S3 bucket, and earlier versions of objects that this user may not list",
                     "free blocks of the file system",
-                    "events that no erasure names: those that a recovery had given up, and trimmed ones whose tags the cluster had lost",
+                    "events that no erasure names: those that a recovery had given up, and trimmed ones whose tags the cluster had lost, unless --tag finds them",
                     "stream names, partition keys and event types");
 
     @Mixin ServerOptions server = new ServerOptions();
@@ -46,8 +51,25 @@ final class ScrubCommand extends BackupSubcommand {
     @Option(names = "--dry-run", description = "Change nothing; print what would happen.")
     boolean dryRun;
 
+    @Option(
+            names = "--tag",
+            paramLabel = "K=V",
+            converter = TagConverter.class,
+            description =
+                    "After 'erase --tag': also erase the trimmed events with this tag, which only the backups can still find.")
+    @Nullable Tag tag;
+
+    @Option(
+            names = "--delete-versions",
+            description =
+                    "In an S3 bucket with versioning: verify the folder, and delete all earlier versions of its files for good.")
+    boolean deletesVersions;
+
     @Override
     void run(BackupFolder folder, Progress progress) throws IOException {
+        if (tag != null && isOffline) {
+            throw usage("--tag needs the cluster, so it cannot be combined with --offline");
+        }
         // The lock would create a folder whose name is mistyped.
         if (isOffline || dryRun || folder.lastNumber() == 0) {
             var _ = new BackupChain(folder).newest();
@@ -60,11 +82,19 @@ final class ScrubCommand extends BackupSubcommand {
 
     private void scrub(@Nullable RidgelineClient client, BackupFolder folder, Progress progress)
             throws IOException {
+        TaggedRemains tagged = new TaggedRemains();
+        if (client != null && tag != null) {
+            BackupWriter.requireSameCluster(
+                    folder, new BackupChain(folder).newest(), client.backups().point(0));
+            tagged.search(folder, tag, client);
+        }
         if (client != null && !dryRun) {
+            tagged.erase(client);
             BackupWriter.addIncrement(client, folder, counter(progress));
         }
         BackupChain chain = new BackupChain(folder);
         FolderErasures erasures = chain.erasures();
+        tagged.addTo(erasures.known());
         if (client != null && dryRun) {
             addUnsaved(client, chain, erasures.known());
         }
@@ -79,11 +109,48 @@ final class ScrubCommand extends BackupSubcommand {
                         Stream.of(
                                         erasures.unreadable(),
                                         result.tally().notDone(),
-                                        unfinished(chain))
+                                        tagged.unsearched(),
+                                        unfinished(chain),
+                                        erasures.known().events() == 0
+                                                ? List.<CommandTally.Shortfall>of()
+                                                : scrubVersions(folder)
+                                                        .map(problem ->
+                                                                new CommandTally.Shortfall(
+                                                                        0, problem))
+                                                        .stream()
+                                                        .toList())
                                 .flatMap(List::stream)
                                 .toList());
         consent.require(tally, terminal());
         print(chain.newest(), erasures.known().events(), result, tally);
+    }
+
+    /// {@return the problem if the store keeps earlier versions of the files}
+    private Optional<String> scrubVersions(BackupFolder folder) {
+        try {
+            List<BackupStore.Version> versions = folder.earlierVersions();
+            if (deletesVersions && !versions.isEmpty()) {
+                // An earlier version may be the only intact copy of a file.
+                List<String> damage = new BackupChain(folder).verify(_ -> {});
+                if (dryRun || !damage.isEmpty()) {
+                    return damage.stream()
+                            .findFirst()
+                            .map(first -> "the earlier versions of files stay, since " + first);
+                }
+                for (BackupStore.Version each : versions) {
+                    each.deletion().run();
+                }
+                versions = folder.earlierVersions();
+            }
+            return versions.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(
+                            "the bucket keeps %,d earlier versions of files, such as %s, which may have erased content; add --delete-versions, or repeat the scrub once they have expired"
+                                    .formatted(versions.size(), versions.getFirst().path()));
+        } catch (IOException | UncheckedIOException e) {
+            return Optional.of(
+                    "earlier versions of files may have erased content: " + e.getMessage());
+        }
     }
 
     /// {@return the problems that a scrub with the cluster and the lock would have solved}

@@ -3,6 +3,7 @@ package io.ridgeline.cli.backup;
 import io.ridgeline.api.v1.BackupFile;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
 /// attempt.
 record UnlistedFile(int backup, String path) {
     private static final Pattern TRANSACTIONS =
-            Pattern.compile("[^/]*/p(-?[0-9]{1,9})-[-h0-9]+\\.(?:events|parts)");
+            Pattern.compile("[^/]*/p(-?[0-9]{1,9})-(?:h[0-9]+-)?([0-9]{1,18})\\.(?:events|parts)");
 
     /// {@return those of a complete backup}
     static List<UnlistedFile> of(BackupFolder folder, Backup backup) {
@@ -39,6 +40,17 @@ record UnlistedFile(int backup, String path) {
         return name.matches()
                 ? OptionalInt.of(Integer.parseInt(name.group(1)))
                 : OptionalInt.empty();
+    }
+
+    /// {@return the sequence of its first event; empty unless it has consecutive events of a
+    /// partition}
+    OptionalLong firstSequenceIn(int partition) {
+        Matcher name = TRANSACTIONS.matcher(path);
+        return name.matches()
+                        && path.endsWith(".events")
+                        && Integer.parseInt(name.group(1)) == partition
+                ? OptionalLong.of(Long.parseLong(name.group(2)))
+                : OptionalLong.empty();
     }
 
     boolean isTemporary() {

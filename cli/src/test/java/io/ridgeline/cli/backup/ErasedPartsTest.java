@@ -56,7 +56,6 @@ class ErasedPartsTest {
                 FileCodec.Format.FIRST);
         CheckedPlan checked =
                 CheckedPlan.of(
-                        folder,
                         RestorePlan.toPosition(
                                 new BackupChain(folder), Position.parse("0:0:" + cut)),
                         true,

@@ -163,7 +163,7 @@ class PrunePlanTest {
     void lostBackupsAreNotTakenForPrunedOnes() throws IOException {
         BackupFolder folder = create(root, "FiF");
         Path marker = Files.createFile(root.resolve("backup-000002.first"));
-        assertThatThrownBy(() -> new BackupChain(folder).newest())
+        assertThatThrownBy(() -> new BackupChain(folder).get(2))
                 .hasMessageContaining("needs earlier backups");
         Files.delete(marker);
 
@@ -179,7 +179,49 @@ class PrunePlanTest {
                 .hasMessageContaining("backup-000003/manifest is missing");
         Files.move(root.resolve("aside"), root.resolve("backup-000003/manifest"));
         Files.delete(root.resolve("backup-000003.first"));
-        assertThatThrownBy(() -> new BackupChain(folder).newest())
+        assertThatThrownBy(() -> new BackupChain(folder).requireIntactManifests())
                 .hasMessageContaining("backup-000001/manifest is missing");
+    }
+
+    @Test
+    void aFullBackupNeedsNoManifestBeforeIt() throws IOException {
+        BackupFolder folder = create(root, "FiFi");
+        Files.writeString(root.resolve("backup-000001/manifest"), "damaged");
+        BackupChain chain = new BackupChain(folder);
+
+        assertThat(RestorePlan.of(chain, chain.newest()).events()).isEqualTo(4);
+        assertThatThrownBy(() -> chain.get(2)).hasMessageContaining("backup-000001/manifest");
+        assertThat(chain.verify(_ -> {}))
+                .singleElement()
+                .asString()
+                .startsWith("backup-000001/manifest");
+        assertThat(plan(folder, 29).hasWork())
+                .as("damaged backups within the time to keep")
+                .isFalse();
+        plan(folder, 30).execute();
+        assertThat(restorable(folder)).containsExactly(3, 4);
+    }
+
+    @Test
+    void aFullBackupAfterADamagedManifestStaysValidOnceThatIsRepaired() throws IOException {
+        BackupFolder folder = create(root, "Fi");
+        Path manifest = root.resolve("backup-000002/manifest");
+        byte[] intact = Files.readAllBytes(manifest);
+        Files.writeString(manifest, "damaged");
+        create(root, "Fi");
+        Files.write(manifest, intact);
+        assertThat(restorable(folder)).containsExactly(1, 2, 3, 4);
+    }
+
+    @Test
+    void aForeignFolderStaysAndEverythingElseGoes() throws IOException {
+        BackupFolder folder = create(root, "FiF");
+        Path foreign =
+                Files.createFile(
+                        Files.createDirectory(root.resolve("backup-000001/@eaDir"))
+                                .resolve("index"));
+        plan(folder, 999).execute();
+        assertThat(folder.pathsBefore(3)).containsExactly("backup-000001/@eaDir", "backup-000001");
+        assertThat(foreign).exists();
     }
 }

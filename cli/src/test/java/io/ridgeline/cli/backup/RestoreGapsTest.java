@@ -96,7 +96,6 @@ class RestoreGapsTest {
 
     private RestoreGaps upTo(long sequence) {
         return RestoreGaps.find(
-                folder,
                 RestorePlan.toPosition(new BackupChain(folder), Position.parse("0:0:" + sequence)),
                 _ -> {});
     }

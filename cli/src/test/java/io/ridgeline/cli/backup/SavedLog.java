@@ -79,6 +79,13 @@ final class SavedLog {
                 .build();
     }
 
+    static StoredTransaction purged(StoredTransaction stored) {
+        return stored.toBuilder()
+                .setPayload(
+                        ByteString.copyFrom(parse(stored.getPayload()).purgedPayload(_ -> true)))
+                .build();
+    }
+
     static TransactionPage page(StoredTransaction... transactions) {
         return TransactionPage.newBuilder().addAllTransactions(List.of(transactions)).build();
     }

@@ -367,8 +367,7 @@ class ScrubTest {
         Files.delete(path.resolve("backup-000004/p0-h0-5.events"));
         BackupChain chain = new BackupChain(open(path));
         CommandTally tally =
-                CheckedPlan.of(chain.folder(), RestorePlan.of(chain, chain.get(1)), true, _ -> {})
-                        .tally(List.of());
+                CheckedPlan.of(RestorePlan.of(chain, chain.get(1)), true, _ -> {}).tally(List.of());
         assertThat(tally.describe())
                 .contains("some erasures are unknown", "backup-000004/p0-h0-5.events is missing");
     }
@@ -410,5 +409,75 @@ class ScrubTest {
             assertThat(BackupWriter.endsWith(folder, file, erased(events(0, "a", "other"), 1)))
                     .isFalse();
         }
+    }
+
+    @Test
+    void damageBeforeAFullBackupIsReportedAndTheLaterBackupsAreScrubbed() throws IOException {
+        Path path = create("folder");
+        Files.writeString(path.resolve("backup-000001/manifest"), "damaged");
+        assertThat(scrub(path).tally().describe())
+                .contains("backup 1 keeps erased content", "backup 2 keeps erased content");
+        PrunePlan.of(open(path), Instant.MAX).execute();
+        assertThat(unpacked(path)).doesNotContain("secret");
+        assertThat(restored(path)).isEqualTo(RESTORED.subList(2, 4));
+    }
+
+    @Test
+    void foreignFoldersDoNotStopAScrub() throws IOException {
+        Path path = create("folder");
+        Files.createFile(path.resolve("backup-000003.first"));
+        Files.createDirectories(path.resolve("backup-000001/@eaDir/index"));
+        Files.createDirectories(path.resolve("scrub/@ea_Dir/index"));
+        assertThat(scrub(path).tally().notDone())
+                .singleElement()
+                .asString()
+                .contains("backup-000001/@eaDir");
+        assertThat(unpacked(path)).doesNotContain("secret");
+    }
+
+    @Test
+    void aDamagedFileIsReadFromOtherBackupsButNotFromAnotherHistory() throws IOException {
+        Path path = create("folder");
+        Files.delete(path.resolve("backup-000001/p0-h0-0.events"));
+        Files.delete(path.resolve("backup-000002/p0-h0-4.events"));
+        BackupChain chain = new BackupChain(open(path));
+        RestorePlan plan = RestorePlan.of(chain, chain.get(2));
+        assertThat(plan.transactions(0, plan.files(0, 0).getFirst()))
+                .containsExactly(erased(FIRST, 1));
+        assertThatThrownBy(() -> plan.transactions(0, plan.files(0, 0).getLast()))
+                .hasMessageContaining("p0-h0-4.events is missing");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void purgedEventsComeFromOtherBackupsUnlessTheyAreErased(boolean isManifestDamaged)
+            throws IOException {
+        BackupFolder folder = open(root);
+        String padding = "x".repeat(100);
+        StoredTransaction whole = events(0, "a" + padding, "secret" + padding);
+        commit(folder, increment(0, 0, file(folder, 1, whole, events(2, "other" + padding))));
+        commit(
+                folder,
+                increment(
+                        0,
+                        0,
+                        file(
+                                folder,
+                                2,
+                                SavedLog.purged(whole),
+                                SavedLog.purged(events(2, "b" + padding)),
+                                erasure(3, Map.of(1L, "secret" + padding)))));
+        if (isManifestDamaged) {
+            Files.writeString(root.resolve("backup-000001/manifest"), "damaged");
+        }
+        BackupChain chain = new BackupChain(folder);
+
+        CheckedPlan checked = CheckedPlan.of(RestorePlan.of(chain, chain.newest()), true, _ -> {});
+
+        assertThat(checked.gaps().purgedEvents())
+                .as("the event of which no backup has a copy")
+                .isOne();
+        assertThat(checked.plan().transactions(0, checked.plan().files(0, 0).getFirst()))
+                .startsWith(erased(whole, 1));
     }
 }

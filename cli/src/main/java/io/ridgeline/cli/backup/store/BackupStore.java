@@ -34,9 +34,26 @@ public interface BackupStore extends Closeable {
     /// Creates or replaces a file atomically. It is durable after [#sync] of its folder.
     void write(String path, byte[] content) throws IOException;
 
-    /// Deletes a file or an empty folder, if it exists.
+    /// Deletes a file or an empty folder, if it exists. A folder with content stays.
     void delete(String path) throws IOException;
 
     /// Makes the changes in a folder durable.
     void sync(String folder) throws IOException;
+
+    /// The content that a file had before it was replaced or deleted.
+    ///
+    /// @param deletion destroys it
+    record Version(String path, Runnable deletion) {}
+
+    /// {@return the earlier versions of all files that the store keeps}
+    ///
+    /// @throws IOException if it keeps versions, but does not list them
+    default List<Version> earlierVersions() throws IOException {
+        return List.of();
+    }
+
+    /// {@return the limits of the store that the calls so far have revealed, for the user}
+    default List<String> warnings() {
+        return List.of();
+    }
 }

@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -79,7 +80,11 @@ public final class LocalStore implements BackupStore {
 
     @Override
     public void delete(String path) throws IOException {
-        Files.deleteIfExists(root.resolve(path));
+        try {
+            Files.deleteIfExists(root.resolve(path));
+        } catch (DirectoryNotEmptyException _) {
+            // File servers add folders of their own, such as @eaDir.
+        }
     }
 
     @Override

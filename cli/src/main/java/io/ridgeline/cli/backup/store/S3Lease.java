@@ -32,6 +32,10 @@ final class S3Lease implements Closeable {
             Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
     private long writes;
     private long renewedNanos;
+    private boolean isExclusive = true;
+
+    /// Some servers, such as Ceph, match an ETag only without its quotes.
+    private boolean stripsQuotes;
 
     /// The ETag of the last write; null unless the lease is held.
     private @Nullable String heldTag;
@@ -61,6 +65,7 @@ final class S3Lease implements Closeable {
         if (heldTag == null) {
             return false;
         }
+        isExclusive = refuses(null) && refuses("\"" + "0".repeat(32) + "\"");
         var _ =
                 timer.scheduleWithFixedDelay(
                         this::renew,
@@ -68,6 +73,24 @@ final class S3Lease implements Closeable {
                         leaseNanos / RENEWALS,
                         TimeUnit.NANOSECONDS);
         return true;
+    }
+
+    /// {@return whether the server checks the conditions of writes}
+    synchronized boolean isExclusive() {
+        return isExclusive;
+    }
+
+    /// Tries a write whose condition does not hold.
+    private boolean refuses(@Nullable String wrongTag) {
+        try {
+            heldTag = put(wrongTag, nextContent());
+            return false;
+        } catch (S3Exception e) {
+            if (isConflict(e) || e.statusCode() == 501) {
+                return isConflict(e);
+            }
+            throw e;
+        }
     }
 
     /// {@return whether the lease is held, for half of its time at least}
@@ -91,32 +114,61 @@ final class S3Lease implements Closeable {
     /// @param tag the expected ETag; null if the object must not exist
     private void replace(@Nullable String tag) {
         long start = System.nanoTime();
-        byte[] content = (owner + writes++).getBytes(US_ASCII);
+        byte[] content = nextContent();
+        if (!isExclusive && read().filter(state -> state.content().startsWith(owner)).isEmpty()) {
+            heldTag = null;
+            return;
+        }
         try {
-            heldTag =
-                    s3.putObject(
-                                    put ->
-                                            put.bucket(bucket)
-                                                    .key(key)
-                                                    .contentMD5(S3Store.md5(content))
-                                                    .ifMatch(tag)
-                                                    .ifNoneMatch(tag == null ? "*" : null),
-                                    RequestBody.fromBytes(content))
-                            .eTag();
+            heldTag = put(tag, content);
             renewedNanos = start;
         } catch (S3Exception e) {
-            if (e.statusCode() != 412
-                    && e.statusCode() != 409
-                    && !(e instanceof NoSuchKeyException)) {
+            if (!isConflict(e)) {
                 throw e;
             }
+            Optional<State> found = read();
+            if (e.statusCode() == 412
+                    && found.filter(state -> state.tag().equals(tag)).isPresent()) {
+                if (stripsQuotes) {
+                    throw SdkException.create(
+                            "the server refuses If-Match with the current ETag; if no other command is running, delete this object",
+                            e);
+                }
+                stripsQuotes = true;
+                replace(tag);
+                return;
+            }
             // A write whose answer was lost makes its own repetition fail.
-            Optional<State> own = read().filter(state -> state.content().startsWith(owner));
+            Optional<State> own = found.filter(state -> state.content().startsWith(owner));
             heldTag = own.map(State::tag).orElse(null);
             if (own.isPresent() && own.get().content().equals(new String(content, US_ASCII))) {
                 renewedNanos = start;
             }
         }
+    }
+
+    private byte[] nextContent() {
+        return (owner + writes++).getBytes(US_ASCII);
+    }
+
+    /// {@return the new ETag}
+    private String put(@Nullable String tag, byte[] content) {
+        return s3.putObject(
+                        put ->
+                                put.bucket(bucket)
+                                        .key(key)
+                                        .contentMD5(S3Store.md5(content))
+                                        .ifMatch(
+                                                tag != null && stripsQuotes
+                                                        ? tag.replace("\"", "")
+                                                        : tag)
+                                        .ifNoneMatch(tag == null ? "*" : null),
+                        RequestBody.fromBytes(content))
+                .eTag();
+    }
+
+    private static boolean isConflict(S3Exception e) {
+        return e.statusCode() == 412 || e.statusCode() == 409 || e instanceof NoSuchKeyException;
     }
 
     private Optional<State> read() {

@@ -13,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,6 +24,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /// The objects below a prefix in a bucket, named like the files of a local folder.
 public final class S3Store implements BackupStore {
@@ -33,6 +36,8 @@ public final class S3Store implements BackupStore {
     private final String bucket;
     private final String prefix;
     private final Duration leaseTime;
+    private final Set<String> warnings = ConcurrentHashMap.newKeySet();
+    private volatile boolean hasSeenVersion;
     private volatile @Nullable S3Lease lease;
     private @Nullable Map<String, Long> sizes;
 
@@ -86,6 +91,11 @@ public final class S3Store implements BackupStore {
             return Optional.empty();
         }
         lease = wanted;
+        if (!wanted.isExclusive()) {
+            warnings.add(
+                    "the server of %s ignores conditional writes, so its lock cannot exclude a command that starts at the same moment; never run two of create, prune and scrub at once"
+                            .formatted(this));
+        }
         return Optional.of(wanted);
     }
 
@@ -166,7 +176,12 @@ public final class S3Store implements BackupStore {
                                 return Optional.of(
                                         s3.getObject(
                                                 get -> get.bucket(bucket).key(prefix + path),
-                                                (_, body) -> body.readAllBytes()));
+                                                (response, body) -> {
+                                                    if (response.versionId() != null) {
+                                                        hasSeenVersion = true;
+                                                    }
+                                                    return body.readAllBytes();
+                                                }));
                             } catch (NoSuchKeyException _) {
                                 return Optional.<byte[]>empty();
                             }
@@ -205,6 +220,51 @@ public final class S3Store implements BackupStore {
                 "delete",
                 path,
                 () -> s3.deleteObject(delete -> delete.bucket(bucket).key(prefix + path)));
+    }
+
+    @Override
+    public List<Version> earlierVersions() throws IOException {
+        try {
+            return s3
+                    .listObjectVersionsPaginator(list -> list.bucket(bucket).prefix(prefix))
+                    .versions()
+                    .stream()
+                    .filter(each -> Boolean.FALSE.equals(each.isLatest()))
+                    .map(each -> version(each.key().substring(prefix.length()), each.versionId()))
+                    .toList();
+        } catch (SdkException e) {
+            String problem =
+                    "cannot list the versions in %s, which needs s3:ListBucketVersions: %s"
+                            .formatted(this, e.getMessage());
+            if (hasSeenVersion
+                    || !(e instanceof S3Exception refusal
+                            && Set.of(403, 405, 501).contains(refusal.statusCode()))) {
+                throw new IOException(problem, e);
+            }
+            warnings.add(
+                    "if the bucket has ever had versioning, it may keep erased content; "
+                            + problem);
+            return List.of();
+        }
+    }
+
+    private Version version(String path, String id) {
+        return new Version(
+                path,
+                () ->
+                        call(
+                                "delete a version of",
+                                path,
+                                () ->
+                                        s3.deleteObject(delete ->
+                                                delete.bucket(bucket)
+                                                        .key(prefix + path)
+                                                        .versionId(id))));
+    }
+
+    @Override
+    public List<String> warnings() {
+        return warnings.stream().sorted().toList();
     }
 
     /// An object is durable once its upload is answered.
