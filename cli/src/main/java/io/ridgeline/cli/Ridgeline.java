@@ -26,6 +26,7 @@ import io.ridgeline.cli.events.SubscribeCommand;
 import io.ridgeline.cli.events.TransactionCommand;
 import io.ridgeline.cli.events.TrimCommand;
 import io.ridgeline.cli.group.GroupCommand;
+import io.ridgeline.cli.load.ExportCommand;
 import io.ridgeline.cli.load.ImportCommand;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Terminal;
@@ -54,6 +55,7 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
                     ServerCommands.Dev.class,
                     AppendCommand.class,
                     ImportCommand.class,
+                    ExportCommand.class,
                     ReadCommand.class,
                     GetCommand.class,
                     StreamsCommand.class,

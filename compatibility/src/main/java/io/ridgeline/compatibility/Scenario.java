@@ -166,6 +166,9 @@ final class Scenario {
             run("erase --stream erased-1 --dry-run");
             run("erase --stream erased-1 --yes --wait");
         }
+        if (transcript.has("export")) {
+            run("export");
+        }
         if (transcript.has("retention set")) {
             run("retention set order- --max-count 1 --max-age 90d --dry-run");
             run("retention set sensor- --max-count 5 --max-age 90d --yes");

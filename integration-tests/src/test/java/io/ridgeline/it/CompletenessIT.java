@@ -59,6 +59,7 @@ class CompletenessIT {
                     "completion",
                     "erase",
                     "event skip",
+                    "export",
                     "get",
                     "retention list",
                     "retention remove",

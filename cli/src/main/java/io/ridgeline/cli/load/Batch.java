@@ -2,6 +2,7 @@ package io.ridgeline.cli.load;
 
 import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.client.Append;
+import io.ridgeline.client.Expect;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Tag;
 import java.util.ArrayList;
@@ -68,10 +69,15 @@ final class Batch {
         return bytes;
     }
 
-    Append toAppend(RidgelineClient client) {
+    /// @param expectsVersions whether the events must get the versions of their source
+    Append toAppend(RidgelineClient client, boolean expectsVersions) {
+        Set<String> streams = new HashSet<>();
         Append append = client.append(lines.getFirst().stream()).partitionKey(partitionKey);
         for (InputEvent line : lines) {
             append.stream(line.stream()).event(line.event());
+            if (expectsVersions && streams.add(line.stream())) {
+                append.expect(Expect.version(line.version() - 1));
+            }
         }
         return append;
     }

@@ -7,7 +7,6 @@ import io.ridgeline.client.Expect;
 import io.ridgeline.client.Outcome;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +46,7 @@ final class BatchSender {
 
     private final RidgelineClient client;
     private final boolean mayBeResent;
+    private final boolean expectsVersions;
     private final @Nullable Refusals dryRun;
     private final SendWindow window;
     private final Map<String, CompletableFuture<Boolean>> lastOfKey = new ConcurrentHashMap<>();
@@ -70,13 +70,14 @@ final class BatchSender {
     /// @param dryRun collects the refusals of a dry run; null to append
     BatchSender(
             RidgelineClient client,
-            Duration timeout,
+            Importer.Settings settings,
             boolean mayBeResent,
             @Nullable Refusals dryRun) {
+        this.expectsVersions = settings.isExact();
         this.client = client;
         this.mayBeResent = mayBeResent;
         this.dryRun = dryRun;
-        this.window = new SendWindow(timeout);
+        this.window = new SendWindow(settings.timeout());
     }
 
     /// {@return the number of events that the cluster has, or in a dry run would accept}
@@ -139,7 +140,7 @@ final class BatchSender {
         if (stopped.get() != null) {
             return DONE;
         }
-        Append append = batch.toAppend(client);
+        Append append = batch.toAppend(client, expectsVersions);
         if (dryRun != null) {
             append.expect(IMPOSSIBLE);
         }

@@ -25,6 +25,10 @@ record DuplicateCheck(InputEvent line, State state) {
             return new DuplicateCheck(line, State.MISSING);
         }
         RecordedEvent stored = found.get();
+        if (PlaceholderKeeper.isStandIn(line) && stored.stream().equals(line.stream())) {
+            // An earlier import has copied the event before it was hidden.
+            return new DuplicateCheck(line, State.SAME);
+        }
         if (!isSame(line, stored)) {
             return new DuplicateCheck(line, State.OTHER);
         }

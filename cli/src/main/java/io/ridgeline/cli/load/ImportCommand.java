@@ -14,6 +14,7 @@ import io.ridgeline.cli.output.Progress;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.cli.output.TerminalText;
+import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -93,6 +94,19 @@ public final class ImportCommand extends ClientCommand {
     boolean renumbers;
 
     @Option(
+            names = "--exact",
+            description =
+                    "For an export: keep all versions, the placeholders of erased and skipped events, and the order between keys, or fail. It is much slower.")
+    boolean isExact;
+
+    @Option(
+            names = "--id-secret-file",
+            paramLabel = "FILE",
+            description =
+                    "Derive missing ids from the secret in this file, too, so that they confirm no guess of erased content. Use the same one for every run.")
+    @Nullable Path idSecretFile;
+
+    @Option(
             names = "--unordered",
             description =
                     "For kurrentdb: keep only the order within each stream, not that of $$all, which is much faster.")
@@ -117,13 +131,21 @@ public final class ImportCommand extends ClientCommand {
         if (isUnordered && !"kurrentdb".equals(from)) {
             throw usage("--unordered needs --from kurrentdb");
         }
+        if (from != null && (isExact || idSecretFile != null)) {
+            throw usage("--exact and --id-secret-file cannot be combined with --from");
+        }
+        if (isExact && renumbers) {
+            throw usage("give only one of --exact and --renumber");
+        }
+        String idSecret = idSecret();
         if (context.isEmpty()) {
             throw usage("--context must not be empty");
         }
         String fileName = file.equals(STANDARD_INPUT) ? "standard input" : file;
         // Messages do not name a URL, which may contain a password.
         switch (from) {
-            case null -> run(new EventParser(openFile(), timestamps), fileName, fileSize());
+            case null ->
+                    run(new EventParser(openFile(), timestamps, idSecret), fileName, fileSize());
             case "export-96c591a" ->
                     run(EventParser.withNullAsEmpty(openFile(), timestamps), fileName, fileSize());
             case "cloudevents" ->
@@ -145,6 +167,22 @@ public final class ImportCommand extends ClientCommand {
                                     + "'");
         }
         return 0;
+    }
+
+    private String idSecret() throws IOException {
+        if (idSecretFile == null) {
+            return "";
+        }
+        String secret = InputFiles.text(idSecretFile).replaceAll("[\\s\\uFEFF]", "");
+        // Any other character points to a damaged file, whose ids would import everything again.
+        if (!secret.matches("[A-Za-z0-9_+/=-]{32,}")) {
+            throw new UserError(
+                    "INVALID_INPUT",
+                    idSecretFile
+                            + " must have at least 32 characters of Base64 or hexadecimal digits, as 'openssl rand -base64 32' prints them",
+                    Map.of("file", idSecretFile.toString()));
+        }
+        return secret;
     }
 
     private InputStream openFile() throws IOException {
@@ -169,7 +207,8 @@ public final class ImportCommand extends ClientCommand {
                         server.timeout,
                         dryRun,
                         !renumbers && !(source instanceof KurrentDbSource),
-                        source instanceof KurrentDbSource && !isUnordered && !dryRun);
+                        (isExact || (source instanceof KurrentDbSource && !isUnordered)) && !dryRun,
+                        isExact);
         Importer.Result result;
         ImportCheck check;
         try (source;

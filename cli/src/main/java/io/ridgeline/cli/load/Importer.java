@@ -53,6 +53,7 @@ public final class Importer {
     private final Refusals refusals = new Refusals();
     private final BatchSender sender;
     private final VersionKeeper versions;
+    private final PlaceholderKeeper placeholders;
 
     /// The ids and contents that a dry run has seen, which the cluster cannot compare.
     private final RepeatedLineCounter seen = RepeatedLineCounter.withinHeap();
@@ -82,12 +83,15 @@ public final class Importer {
     /// @param dryRun whether to write nothing, and to go on after a refusal
     /// @param keepsVersions whether a stream whose first events are missing keeps its versions
     /// @param keepsOrder whether the cluster order of the events is that of the input
+    /// @param isExact whether to keep placeholders, and to refuse an event that would get another
+    ///   version
     public record Settings(
             int batchEvents,
             Duration timeout,
             boolean dryRun,
             boolean keepsVersions,
-            boolean keepsOrder) {}
+            boolean keepsOrder,
+            boolean isExact) {}
 
     /// The result of an import.
     ///
@@ -123,10 +127,11 @@ public final class Importer {
         this.sender =
                 new BatchSender(
                         client,
-                        settings.timeout(),
+                        settings,
                         source.hasResentEvents(),
                         settings.dryRun() ? refusals : null);
         this.versions = new VersionKeeper(client, settings, this::refuse);
+        this.placeholders = new PlaceholderKeeper(client, settings.dryRun());
     }
 
     /// Imports all events.
@@ -136,12 +141,10 @@ public final class Importer {
     public Result run() throws IOException, InterruptedException {
         try (versions) {
             for (InputEvent line = next(); line != null; line = next()) {
-                if (line.event().type().equals(SKIPPED_TYPE)) {
-                    skipped++;
-                } else {
-                    add(line);
-                }
-                if (unchecked.size() >= OPEN_EVENTS_MAX || uncheckedBytes >= OPEN_BYTES_MAX) {
+                take(line);
+                if (placeholders.isFull()
+                        || unchecked.size() >= OPEN_EVENTS_MAX
+                        || uncheckedBytes >= OPEN_BYTES_MAX) {
                     finishPart();
                 }
                 if (events % EVENTS_PER_LOOK == 0) {
@@ -149,6 +152,7 @@ public final class Importer {
                 }
             }
             finishPart();
+            versions.await();
         } catch (InputException e) {
             throw failure("INVALID_INPUT", e.line(), String.valueOf(e.getMessage()));
         } catch (BatchSender.Stopped e) {
@@ -164,6 +168,26 @@ public final class Importer {
                 sender.duplicates() + repeatedInDryRun,
                 skipped,
                 Stream.concat(source.warnings().stream(), versions.warnings().stream()).toList());
+    }
+
+    private void take(InputEvent line) throws InterruptedException {
+        String type = line.event().type();
+        if (line.version() < 0 && (settings.isExact() || InputEvent.isEndType(type))) {
+            events++;
+            refuse(
+                    new InputException(
+                            line.number(),
+                            "the version or the sequence is missing, so this is not a line of 'ridgeline export'"));
+        } else if (InputEvent.isEndType(type)) {
+            finishPart();
+            versions.addEnd(line);
+        } else if (!type.equals(SKIPPED_TYPE)) {
+            add(line);
+        } else if (settings.isExact()) {
+            add(placeholders.standIn(line));
+        } else {
+            skipped++;
+        }
     }
 
     /// {@return the next event that can be read; null at the end}
@@ -236,6 +260,7 @@ public final class Importer {
         sendAll();
         sender.drain();
         sender.requireRunning();
+        placeholders.hide();
         InputEvent wrong =
                 check == null ? null : check.firstMismatch(unchecked, sender.resent()::contains);
         if (wrong != null) {

@@ -74,7 +74,15 @@ final class VersionKeeper implements AutoCloseable {
         }
         Name name = new Name(line.partitionKey(), line.stream());
         long before = eventsOfStream.countAndAdd(name.partitionKey(), name.stream());
-        if (line.version() <= before + missing.getOrDefault(name, 0L)) {
+        long expected = before + missing.getOrDefault(name, 0L);
+        if (settings.isExact() && before > 0 && line.version() != expected) {
+            onRefusal.accept(
+                    new InputException(
+                            line.number(),
+                            "stream '%s' continues at version %d instead of %d; export all of its events, or omit --exact"
+                                    .formatted(line.stream(), line.version(), expected)));
+        }
+        if (line.version() <= expected) {
             return;
         }
         missing.put(name, line.version() - before);
@@ -83,10 +91,54 @@ final class VersionKeeper implements AutoCloseable {
             renumbered.add(name);
             return;
         }
+        start(() -> keep(name, line));
+    }
+
+    /// Takes the line for a stream without events. The earlier events must be stored.
+    void addEnd(InputEvent end) throws InterruptedException {
+        Name name = new Name(end.partitionKey(), end.stream());
+        missing.put(name, end.version() + 1);
+        start(() -> {
+            if (client.isDeleted(name.stream(), name.partitionKey())) {
+                return;
+            }
+            if (settings.keepsVersions()) {
+                keep(
+                        name,
+                        new InputEvent(
+                                end.number(),
+                                end.partitionKey(),
+                                end.stream(),
+                                end.event(),
+                                end.version() + 1));
+            }
+            if (end.event().type().equals(InputEvent.TOMBSTONE)) {
+                addTombstone(end);
+            }
+        });
+    }
+
+    private void addTombstone(InputEvent end) {
+        StreamRange range = client.range(end.stream(), end.partitionKey());
+        if (range.count() > 0) {
+            throw new InputException(
+                    end.number(),
+                    "stream '%s' has a tombstone in the input, but events here; delete them with 'ridgeline trim --tombstone', or remove this line"
+                            .formatted(end.stream()));
+        } else if (!settings.dryRun()) {
+            client.trim(end.stream())
+                    .partitionKey(end.partitionKey())
+                    .tombstone()
+                    .expect(Expect.version(range.lastVersion()))
+                    .send();
+        }
+    }
+
+    private void start(Runnable task) throws InterruptedException {
         if (running.size() == STREAMS_AT_ONCE) {
             awaitOldest();
         }
-        running.add(threads.submit(() -> keep(name, line)));
+        running.add(threads.submit(task));
     }
 
     /// Waits until all streams so far are ready for their events.
@@ -114,7 +166,7 @@ final class VersionKeeper implements AutoCloseable {
                 .map(Name::stream)
                 .min(Comparator.naturalOrder())
                 .map(example ->
-                        "%,d streams, such as '%s', get lower versions than in the source, since the input lacks some of their events"
+                        "%,d streams, such as '%s', get lower versions than in the source, since the input lacks some of their events; --exact keeps the places of erased and skipped ones"
                                 .formatted(renumbered.size(), example))
                 .stream()
                 .toList();
@@ -173,12 +225,17 @@ final class VersionKeeper implements AutoCloseable {
                     version < batchEnd;
                     version++) {
                 append.event(
-                        EventData.json(PLACEHOLDER_TYPE, "{}")
+                        EventData.json(typeIn(name.stream(), PLACEHOLDER_TYPE), "{}")
                                 .withId(placeholderId(name, version)));
             }
             append.send();
         }
         client.trim(name.stream()).partitionKey(name.partitionKey()).upTo(end - 1).send();
+    }
+
+    /// {@return a type, unless the stream is one of metadata, which allows only its own}
+    static String typeIn(String stream, String type) {
+        return stream.startsWith("$$") ? "$metadata" : type;
     }
 
     private boolean isPlaceholder(Name name, long version) {

@@ -1,0 +1,88 @@
+package io.ridgeline.cli.load;
+
+import io.ridgeline.admin.input.InputEvent;
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.admin.json.JsonLines;
+import io.ridgeline.cli.command.ClientCommand;
+import io.ridgeline.cli.output.Progress;
+import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
+import io.ridgeline.client.StreamPage;
+import io.ridgeline.spi.storage.Condition;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+@Command(
+        name = "export",
+        description = "Print all events as JSON, with everything that 'import --exact' can keep.",
+        footer = {
+            "",
+            "Unlike 'read --all --json', it keeps the cluster order, and has a line for each stream whose events are all trimmed, or that has a tombstone. It needs the roles reader and operator. Stop the writers first."
+        })
+public final class ExportCommand extends ClientCommand {
+    private static final int PAGE_STREAMS = 1_000;
+
+    @Override
+    public Integer call() {
+        JsonLines lines = new JsonLines(terminal().out());
+        try (RidgelineClient client = connect();
+                Progress progress = Progress.start(terminal(), !common.json, "events exported")) {
+            List<JsonFields> tombstones = new ArrayList<>();
+            String token = "";
+            do {
+                StreamPage page = client.streams("", token, PAGE_STREAMS);
+                for (StreamPage.Summary each : page.streams()) {
+                    if (each.events() == 0
+                            && client.isDeleted(each.stream(), each.partitionKey())) {
+                        tombstones.add(end(each, InputEvent.TOMBSTONE));
+                    } else if (each.events() == 0) {
+                        progress.printing(() -> lines.print(end(each, InputEvent.TRIMMED)));
+                    }
+                }
+                token = page.nextPageToken();
+            } while (!token.isEmpty());
+            long lost = printEvents(client, lines, progress);
+
+            // Last, since a tombstone also closes the metadata of its stream.
+            progress.printing(() -> tombstones.forEach(lines::print));
+            if (lost > 0) {
+                terminal()
+                        .warn(
+                                "EVENTS_LOST",
+                                "%,d placeholders of events that were lost to damage are left out"
+                                        .formatted(lost));
+            }
+        } finally {
+            lines.flush();
+        }
+        return 0;
+    }
+
+    /// {@return the number of placeholders of lost events, which belong to no stream of a client}
+    private static long printEvents(RidgelineClient client, JsonLines lines, Progress progress) {
+        long lost = 0;
+        try (EventIterator events = client.read(Source.all()).ordered().linearizable().iterator()) {
+            while (events.hasNext()) {
+                RecordedEvent event = events.next();
+                if (event.type().equals(Condition.GIVEN_UP_TYPE)) {
+                    lost++;
+                } else {
+                    progress.printing(() -> lines.event(event));
+                    progress.add(1);
+                }
+            }
+        }
+        return lost;
+    }
+
+    private static JsonFields end(StreamPage.Summary stream, String type) {
+        return new JsonFields()
+                .put("stream", stream.stream())
+                .put("version", stream.lastVersion())
+                .put("type", type)
+                .put("partitionKey", stream.partitionKey());
+    }
+}
