@@ -135,9 +135,9 @@ public final class Progress {
         return Math.max(acked, base);
     }
 
-    /// {@return whether a large transaction is among the entries in flight}
+    /// {@return whether a large transaction is in flight, and may still arrive}
     boolean hasLargeInFlight() {
-        return settled() < largeIndex && largeIndex < next;
+        return !stalled && settled() < largeIndex && largeIndex < next;
     }
 
     /// {@return whether an answer is awaited}

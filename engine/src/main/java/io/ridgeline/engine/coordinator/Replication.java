@@ -516,7 +516,7 @@ public final class Replication {
             }
             progress.resendNanos = Math.min(2 * progress.resendNanos, timings.resendMaxNanos());
             progress.stalled |= progress.resendNanos == timings.resendMaxNanos();
-            if (progress.hasLargeInFlight() && !progress.stalled) {
+            if (progress.hasLargeInFlight()) {
                 probeBehindEntries(progress);
                 continue;
             }
@@ -526,6 +526,16 @@ public final class Replication {
             progress.probing = true;
             sendEntries(progress);
         }
+    }
+
+    /// {@return whether a large entry is on its way to a replica}
+    public boolean hasLargeInFlight() {
+        for (Progress progress : byNode.values()) {
+            if (progress.hasLargeInFlight() && detector.isInContact(progress.node)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// A large entry may just be slow, and copies would queue up behind it and delay later writes

@@ -234,7 +234,10 @@ public final class PeerSet implements FailureDetector {
     private void sendDigestsAtRest() {
         movedBefore.keySet().removeAll(moved.keySet());
         for (PartitionReplica replica : new TreeMap<>(movedBefore).values()) {
-            if (replica.isCoordinating()) {
+            if (replica.isSendingLargeEntry()) {
+                // The digest would overtake the entry, and make the follower ask for a copy.
+                moved.put(replica.partition(), replica);
+            } else if (replica.isCoordinating()) {
                 sendDigest(replica);
             }
         }

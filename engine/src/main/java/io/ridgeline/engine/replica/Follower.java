@@ -296,8 +296,7 @@ public final class Follower extends RoleState {
             startEpoch(entry.epoch());
         }
         log.takeWatermark(entry.watermark());
-        // Unconfirmed entries may still be on their way, and the coordinator repeats lost ones.
-        if (entry.watermark().index() > log.lastIndex()) {
+        if (entry.last().index() > log.lastIndex()) {
             catchUp.begin(sender.node());
         }
         checkVote();

@@ -649,6 +649,12 @@ public final class PartitionReplica {
         return role.role() == Role.COORDINATING;
     }
 
+    /// {@return whether it coordinates, and a large entry is on its way to another replica}
+    public boolean isSendingLargeEntry() {
+        return role() instanceof Coordinator coordinator
+                && coordinator.replication().hasLargeInFlight();
+    }
+
     /// {@return the coordinator, as far as is known}
     public @Nullable NodeId coordinator() {
         return isCoordinating() ? host.self() : leadership.coordinator();
