@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.group.feed;
 
 import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.ReadService;
@@ -53,6 +54,7 @@ public final class NewEventWatcher {
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final AtomicBoolean isIndexOutdated = new AtomicBoolean();
     private final AtomicLong erasures = new AtomicLong();
+    private final AtomicLong trimsAndSkips = new AtomicLong();
     private volatile long clientEventAtNanos = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
 
     // Used only by the timer's thread.
@@ -61,6 +63,7 @@ public final class NewEventWatcher {
     /// The last sequences of parents, whose erasures follow their visible end.
     private final Map<PartitionId, Long> afterEnds = new HashMap<>();
 
+    private final Map<PartitionId, SkippedEvents> skipped = new HashMap<>();
     private final Set<Watch> due = new HashSet<>();
     private SelectionIndex<Watch> index = new SelectionIndex<>(List.of(), watch -> watch.selection);
     private long wokeAtNanos;
@@ -121,6 +124,11 @@ public final class NewEventWatcher {
     /// {@return a number that rises with each erasure, and whenever one may have gone unseen}
     public long erasures() {
         return erasures.get();
+    }
+
+    /// {@return a number that rises whenever events may have been trimmed, skipped or erased}
+    public long removals() {
+        return erasures.get() + trimsAndSkips.get();
     }
 
     private void onUnseenEvents() {
@@ -202,6 +210,9 @@ public final class NewEventWatcher {
                         state.lastSequence())) {
             erasures.incrementAndGet();
         }
+        if (!state.skipped().equals(skipped.put(partition.id(), state.skipped()))) {
+            trimsAndSkips.incrementAndGet();
+        }
         if (end.equals(before)) {
             return;
         }
@@ -230,6 +241,9 @@ public final class NewEventWatcher {
     private void match(Transaction transaction) {
         if (Erasure.isIn(transaction)) {
             erasures.incrementAndGet();
+            return;
+        } else if (transaction.isTrim()) {
+            trimsAndSkips.incrementAndGet();
             return;
         } else if (transaction.types().getFirst().equals(NoticeStreams.TYPE)) {
 

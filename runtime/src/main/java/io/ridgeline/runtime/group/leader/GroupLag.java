@@ -19,6 +19,7 @@ final class GroupLag {
 
     final Group group;
     final GroupSelection selection;
+    private final NewEventWatcher watcher;
     private final NewEventWatcher.Watch watch;
 
     /// Set by the watcher's thread, too.
@@ -28,6 +29,7 @@ final class GroupLag {
     private LagSearch.@Nullable Lag parkedLag;
     private int lagRewinds;
     private long searchedAtNanos;
+    private long searchedRemovals;
     private long checkpoint;
     private long movedAtNanos;
     private long handledEvents;
@@ -39,6 +41,7 @@ final class GroupLag {
 
     GroupLag(Group group, NewEventWatcher watcher, long nowNanos) {
         this.group = group;
+        this.watcher = watcher;
         selection = GroupSelection.of(group.settings());
         watch = watcher.watch(selection, this::onOutdated);
         searchedAtNanos = nowNanos - SEARCH_PAUSE_NANOS;
@@ -52,7 +55,9 @@ final class GroupLag {
     }
 
     boolean isSearchDue(long nowNanos) {
-        return isOutdated && nowNanos - searchedAtNanos >= SEARCH_PAUSE_NANOS;
+        boolean mayHaveShrunk =
+                searchedRemovals != watcher.removals() && (lagEvents() > 0 || parkedEvents() > 0);
+        return (isOutdated || mayHaveShrunk) && nowNanos - searchedAtNanos >= SEARCH_PAUSE_NANOS;
     }
 
     /// {@return whether it has had no events of its own for a while}
@@ -62,6 +67,7 @@ final class GroupLag {
 
     void onSearchBegun(long nowNanos) {
         isOutdated = false;
+        searchedRemovals = watcher.removals();
         searchedAtNanos = nowNanos;
     }
 
