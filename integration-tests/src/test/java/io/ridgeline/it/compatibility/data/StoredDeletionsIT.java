@@ -93,7 +93,11 @@ class StoredDeletionsIT {
 
     private static void checkLimits(RidgelineClient client) {
         List<String> kept = new ArrayList<>(DeletionWorkload.INERT);
-        kept.addAll(List.of("log-audit", "held-1"));
+        kept.addAll(List.of("log-audit", "held-1", "raised"));
+        // The limit of "limited" is not meant for this stream.
+        for (int i = 0; i < DeletionWorkload.EVENTS_PER_STREAM; i++) {
+            client.append("limited").partitionKey("other").event("Noted", "{}").send();
+        }
         kept.forEach(stream -> client.append(stream).event("Noted", "{}").send());
         // The second round shows that the sweep of the first one has ended.
         for (int round = 0; round < 2; round++) {
@@ -110,6 +114,7 @@ class StoredDeletionsIT {
         assertThat(kept)
                 .allSatisfy(
                         stream -> assertThat(client.range(stream, stream).firstVersion()).isZero());
+        assertThat(client.range("limited", "other").firstVersion()).isZero();
         assertThat(client.range("truncated", "truncated").firstVersion()).isEqualTo(3);
     }
 
