@@ -14,6 +14,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Users;
+import io.ridgeline.it.process.ByteSearch;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.CommandTree;
 import io.ridgeline.it.process.Node;

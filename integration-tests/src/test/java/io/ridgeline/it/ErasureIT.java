@@ -28,6 +28,7 @@ import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Subscription;
 import io.ridgeline.client.VersionConflictException;
+import io.ridgeline.it.process.ByteSearch;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;

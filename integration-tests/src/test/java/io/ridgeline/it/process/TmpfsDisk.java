@@ -64,6 +64,17 @@ public final class TmpfsDisk implements AutoCloseable {
         }
     }
 
+    /// Fills the remaining space, except for some bytes.
+    public void fillExcept(int bytes) {
+        try {
+            Path gap = Files.write(folder.resolve("gap"), new byte[bytes]);
+            fill();
+            Files.delete(gap);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /// Frees the space that [#fill] has used.
     public void free() {
         try {

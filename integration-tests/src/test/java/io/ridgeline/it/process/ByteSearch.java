@@ -1,4 +1,4 @@
-package io.ridgeline.it;
+package io.ridgeline.it.process;
 
 import io.airlift.compress.zstd.ZstdInputStream;
 import io.ridgeline.storage.postgres.TestDatabase;
@@ -20,32 +20,33 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// Finds a text in everything that nodes and backups have stored.
-final class ByteSearch {
+public final class ByteSearch {
     private static final byte[] COMPRESSED =
             "ridgeline backup 2\n\0".getBytes(StandardCharsets.US_ASCII);
     private static final int CHECKSUM_BYTES = 32;
 
     private ByteSearch() {}
 
-    /// {@return the paths of the files below a folder that contain a text}
-    static List<String> inFiles(Path folder, String text) {
-        return inFiles(folder, text, UnaryOperator.identity());
+    /// {@return the paths of the files below a folder that contain one of some texts}
+    public static List<String> inFiles(Path folder, String... texts) {
+        return inFiles(folder, texts, UnaryOperator.identity());
     }
 
     /// {@return the same for the unpacked files of backups}
-    static List<String> inBackups(Path folder, String text) {
-        return inFiles(folder, text, ByteSearch::unpacked);
+    public static List<String> inBackups(Path folder, String... texts) {
+        return inFiles(folder, texts, ByteSearch::unpacked);
     }
 
-    private static List<String> inFiles(Path folder, String text, UnaryOperator<byte[]> unpack) {
+    private static List<String> inFiles(Path folder, String[] texts, UnaryOperator<byte[]> unpack) {
         while (true) {
             try (Stream<Path> paths = Files.walk(folder)) {
                 List<String> found = new ArrayList<>();
                 for (Path file : paths.filter(Files::isRegularFile).toList()) {
-                    if (new String(
+                    String content =
+                            new String(
                                     unpack.apply(Files.readAllBytes(file)),
-                                    StandardCharsets.ISO_8859_1)
-                            .contains(text)) {
+                                    StandardCharsets.ISO_8859_1);
+                    if (Stream.of(texts).anyMatch(content::contains)) {
                         found.add(file.toString());
                     }
                 }
@@ -77,9 +78,17 @@ final class ByteSearch {
         }
     }
 
-    /// {@return the tables of a node's schema whose dump contains a text, plain or as bytes}
-    static List<String> inTables(Map<String, String> settings, String text) {
-        String hex = HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8));
+    /// {@return the tables of a node's schema whose dump contains one of some texts, plain or as
+    /// bytes}
+    public static List<String> inTables(Map<String, String> settings, String... texts) {
+        List<String> forms =
+                Stream.of(texts)
+                        .flatMap(text ->
+                                Stream.of(
+                                        text,
+                                        HexFormat.of()
+                                                .formatHex(text.getBytes(StandardCharsets.UTF_8))))
+                        .toList();
         try {
             List<String> found = new ArrayList<>();
             for (String table :
@@ -93,7 +102,7 @@ final class ByteSearch {
                                 "SELECT coalesce(string_agg(t::text, ' '), '') FROM "
                                         + table
                                         + " t");
-                if (dump.contains(text) || dump.contains(hex)) {
+                if (forms.stream().anyMatch(dump::contains)) {
                     found.add("table " + table);
                 }
             }

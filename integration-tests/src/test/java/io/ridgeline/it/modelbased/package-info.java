@@ -1,0 +1,5 @@
+/// A test of the whole product against a model; see `docs/internals/testing.md`.
+@NullMarked
+package io.ridgeline.it.modelbased;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,146 @@
+package io.ridgeline.it.modelbased.step;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.Source;
+import io.ridgeline.it.modelbased.check.ErasureChecks;
+import io.ridgeline.it.modelbased.expected.Event;
+import io.ridgeline.it.modelbased.front.CliFront;
+import io.ridgeline.it.modelbased.front.Patience;
+import io.ridgeline.it.process.TestEnvironment;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+
+/// Creates, prunes, scrubs and damages backups.
+final class BackupSteps {
+    private BackupSteps() {}
+
+    static void backUp(Run run) {
+        create(run, run.choices().oneIn(3));
+    }
+
+    static BackupFolder.Backup create(Run run, boolean isFull) {
+        BackupFolder.Backup backup = run.backups().add(isFull, run.model());
+        run.note("create " + (isFull ? "the full " : "") + backup);
+        JsonNode created =
+                run.cluster()
+                        .cli()
+                        .run(
+                                "backup",
+                                "create",
+                                run.backups().path(),
+                                CliFront.when(isFull, "--full"))
+                        .json();
+        assertThat(created.get("backup").asInt()).isEqualTo(backup.number());
+        return backup;
+    }
+
+    static BackupFolder.Backup any(Run run) {
+        return run.backups().all().isEmpty()
+                ? create(run, false)
+                : run.choices().of(run.backups().all());
+    }
+
+    /// Notes a time for a later restore.
+    static void markTime(Run run) {
+        Event event =
+                new Draft(run)
+                        .add(
+                                run.choices()
+                                        .of(
+                                                Draft.openStreams(run),
+                                                stream ->
+                                                        run.hasTrueTimes()
+                                                                && !run.retention()
+                                                                        .hasLimits(stream)))
+                        .commit();
+        Instant time =
+                run.client()
+                        .read(Source.stream(event.stream().name(), event.stream().key()))
+                        .from(event.version())
+                        .linearizable()
+                        .first()
+                        .flatMap(RecordedEvent::commitTime)
+                        .orElseThrow()
+                        .plusMillis(1);
+        // After a takeover, commit times are ahead of the clock.
+        Patience.eventually(() -> assertThat(Instant.now()).isAfter(time.plusMillis(10)));
+        run.backups().mark(event, time, run.model());
+    }
+
+    static void prune(Run run) {
+        requireTrueTimes(run);
+        BackupFolder.Backup old = any(run);
+        try {
+            // Some file servers add such folders.
+            Files.writeString(
+                    Files.createDirectories(run.backups().pathOf(old).resolve("@eaDir"))
+                            .resolve("index"),
+                    "foreign");
+            pruneBefore(run, create(run, true));
+            TestEnvironment.delete(run.backups().pathOf(old).resolve("@eaDir"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void pruneBefore(Run run, BackupFolder.Backup full) {
+
+        run.note("prune the backups before " + full);
+        Path path = run.backups().path();
+        Patience.eventually(() -> {
+            CliFront.offline("backup", "prune", path, "--keep=1s", "--yes");
+            assertThat(Path.of(run.backups().pathOf(full) + ".first")).exists();
+        });
+        run.backups().pruneBefore(full.number());
+        verify(run);
+    }
+
+    static void scrub(Run run) {
+        any(run);
+        DeletionSteps.erase(run);
+        RetentionSteps.settle(run);
+        run.note("scrub, which adds " + run.backups().add(false, run.model()));
+        run.cluster().cli().run("backup", "scrub", run.backups().path());
+        run.backups().onRewritten();
+        new ErasureChecks(run.cluster(), run.events()).inBackups(run.backups().path());
+        verify(run);
+    }
+
+    /// A full backup depends on nothing before it.
+    static void damage(Run run) {
+        requireTrueTimes(run);
+        BackupFolder.Backup old = any(run);
+        run.note("damage the manifest of " + old);
+        try {
+            Path manifest = run.backups().pathOf(old).resolve("manifest");
+            byte[] bytes = Files.readAllBytes(manifest);
+            bytes[bytes.length / 2] ^= 1;
+            Files.write(manifest, bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        BackupFolder.Backup full = create(run, true);
+        RestoreSteps.prove(run, full);
+        pruneBefore(run, full);
+    }
+
+    /// A backup whose time lies in the future never gets old enough to be pruned.
+    private static void requireTrueTimes(Run run) {
+        if (!run.hasTrueTimes()) {
+            throw new Choices.NoCandidate();
+        }
+    }
+
+    private static void verify(Run run) {
+        CliFront.offline("backup", "verify", run.backups().path());
+        assertThat(CliFront.offline("backup", "list", run.backups().path()).lines())
+                .map(line -> line.get("backup").asInt())
+                .isEqualTo(run.backups().all().stream().map(BackupFolder.Backup::number).toList());
+    }
+}

@@ -1,0 +1,99 @@
+package io.ridgeline.it.modelbased.step;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ridgeline.it.modelbased.check.EventChecks;
+import io.ridgeline.it.modelbased.check.FullCheck;
+import io.ridgeline.it.modelbased.cluster.Deployment;
+import io.ridgeline.it.modelbased.cluster.Shape;
+import io.ridgeline.it.modelbased.expected.Events;
+import io.ridgeline.it.modelbased.expected.Model;
+import io.ridgeline.it.modelbased.front.Refused;
+
+/// Copies the data into new clusters, from backups and from exports.
+final class RestoreSteps {
+    private RestoreSteps() {}
+
+    /// Continues the run on a restored cluster.
+    static void restore(Run run) {
+        BackupFolder folder = run.backups();
+        BackupFolder.Backup backup = BackupSteps.any(run);
+        folder.onRestored(backup);
+        proveRemaining(run);
+        run.note("continue on a new cluster with " + backup);
+        run.replaceCluster();
+        restore(run.cluster(), folder, backup);
+        run.goBackTo(folder.whenRestored(backup.state()));
+        run.check();
+    }
+
+    private static void restore(
+            Deployment target, BackupFolder folder, BackupFolder.Backup backup) {
+        target.cli().run("restore", folder.path(), "--backup", backup.number());
+        target.endSession();
+        target.awaitHealthy();
+    }
+
+    static void proveRemaining(Run run) {
+        run.backups().neverRestored().forEach(backup -> prove(run, backup));
+    }
+
+    /// Restores a backup into a temporary node, and compares that.
+    static void prove(Run run, BackupFolder.Backup backup) {
+        run.note("restore " + backup + " into a temporary node");
+        try (Deployment target = run.deploy(Shape.ONE_ON_FILES)) {
+            restore(target, run.backups(), backup);
+            new FullCheck(target, run.backups().whenRestored(backup.state())).run(1);
+        }
+        run.backups().onRestored(backup);
+    }
+
+    static void restoreToTime(Run run) {
+        BackupFolder folder = run.backups();
+        if (folder.moments().isEmpty()) {
+            BackupSteps.markTime(run);
+            DeletionSteps.trim(run);
+            RetentionSteps.settle(run);
+        }
+        BackupFolder.Moment moment = run.choices().of(folder.moments());
+        if (moment.nextBackup() == folder.nextNumber()) {
+            BackupSteps.create(run, run.choices().oneIn(2));
+        }
+        run.note("restore " + moment + " into a temporary node");
+        Model state = folder.whenRestored(moment.state());
+        try (Deployment target = run.deploy(Shape.ONE_ON_FILES)) {
+            String time = "--to-time=" + moment.time();
+            boolean isIncomplete =
+                    Refused.with(
+                            "INCOMPLETE", () -> target.cli().run("restore", folder.path(), time));
+            target.endSession();
+            if (!isIncomplete) {
+                new FullCheck(target, state).run(1);
+                return;
+            }
+            target.cli().run("restore", folder.path(), time, "--accept-incomplete");
+            Events events = state.events();
+            assertThat(target.java().readAll())
+                    .filteredOn(event -> !event.isGivenUp())
+                    .as("the events of an incomplete restore")
+                    .isSubsetOf(events.present().stream().map(events::show).toList())
+                    .containsAll(
+                            events.present().stream()
+                                    .filter(event -> !folder.mayLack(moment, event))
+                                    .map(events::show)
+                                    .toList());
+        }
+    }
+
+    static void exportAndImport(Run run) {
+        run.note("export, and import into a temporary node");
+        String export = run.cluster().cli().run("export").out();
+        try (Deployment target = run.deploy(Shape.ONE_ON_FILES)) {
+            // The second import must add nothing.
+            for (int i = 0; i < 2; i++) {
+                target.cli().run("import", "--exact", target.cli().input(export));
+            }
+            new EventChecks(target, run.events()).thoroughly(1);
+        }
+    }
+}
