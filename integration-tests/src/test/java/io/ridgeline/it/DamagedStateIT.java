@@ -57,7 +57,7 @@ class DamagedStateIT {
             assertThat(SegmentFiles.damage(data, text)).as(text).isOne();
         }
         if (isIndexed) {
-            assertThat(launcher.repairStorage("--yes").exit()).isZero();
+            assertThat(launcher.repairStorage().exit()).isZero();
         }
 
         try (Node node = launcher.start();

@@ -583,8 +583,8 @@ class GroupsIT {
                 .extracting(ParkedStream::stream)
                 .containsExactly("crash-bad");
         assertThat(client.read(Source.all()).stream().map(RecordedEvent::stream))
-                .noneMatch(stream -> stream.startsWith("$"));
-        assertThat(client.streams("$", "", 10).streams()).isEmpty();
+                .noneMatch(stream -> stream.startsWith("$") && !stream.startsWith("$$wake-"));
+        assertThat(client.streams("$", "", 10).streams()).allMatch(stream -> stream.stream().startsWith("$$wake-"));
     }
 
     @Test

@@ -205,7 +205,9 @@ final class Bucket implements LogBucket {
         int needed = formatVersionOf(entry);
         if (needed > formatVersion) {
             try {
-                FileStorage.raiseFormat(folder.disk(), needed);
+                // The new version needs a new file.
+reserve.makeRoom(0, folder.path());
+FileStorage.raiseFormat(folder.disk(), needed);
             } catch (Disk.FullException e) {
                 throw FileStorage.failed("cannot raise the format version", e);
             } catch (IOException e) {

@@ -1,5 +1,7 @@
 package io.ridgeline.storage.postgres.log;
 
+import io.ridgeline.storage.postgres.table.LostTombstones;
+
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -143,7 +145,14 @@ public record BucketLoader(
             return placeholder;
         }
 
-        /// Replaces all damaged entries up to an index.
+        /// {@return whether the entry was a tombstone, and is intact again}
+private boolean restoreTombstone(Row damaged) {
+return database.untilDone(connection -> {
+Optional<Entry> rebuilt = LostTombstones.rebuild(connection, partition, damaged);
+if (rebuilt.isPresent()) { SqlBatch batch = new SqlBatch(connection); LogTable.replace(batch, rebuilt.get()); batch.execute(); }
+return rebuilt.isPresent(); }); }
+
+/// Replaces all damaged entries up to an index.
         void searchIndexed(long lastIndex) {
             long[] sequence = new long[1];
             forEachRow(
@@ -151,8 +160,7 @@ public record BucketLoader(
                     1,
                     lastIndex,
                     row -> {
-                        if (row.entry() == null) {
-                            replace(row, sequence[0], true);
+                        if (row.entry() == null && !restoreTombstone(row)) { replace(row, sequence[0], true);
                         }
                         sequence[0] = row.nextSequence();
                         return true;
