@@ -3,22 +3,29 @@ package io.ridgeline.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.client.Source;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.SegmentFiles;
 import io.ridgeline.it.process.TestEnvironment;
+import io.ridgeline.storage.postgres.TestDatabase;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -85,6 +92,46 @@ class DamagedStateIT {
             assertThat(client.groups().status("mail").pauseReason()).isEmpty();
             assertThat(client.schemas().resume()).isFalse();
             assertThat(count(client, "closed-last")).isZero();
+        }
+    }
+
+    @Test
+    void aRepairRebuildsATombstoneInPostgres() throws SQLException {
+        Path folder = TestEnvironment.folder(DamagedStateIT.class, "postgres");
+        Map<String, String> settings = TestDatabase.shared().newSettings();
+        Node.Launcher launcher =
+                Node.on(folder.resolve("data"))
+                        .with("ridgeline.partitions", "1")
+                        .with("ridgeline.storage.type", "postgres");
+        settings.forEach(
+                (name, value) -> launcher.with("ridgeline.storage.postgres." + name, value));
+        try (Node node = launcher.start();
+                RidgelineClient client = RidgelineClient.connect("127.0.0.1:" + node.port())) {
+            appendTwo(client, "closed");
+            client.trim("closed").tombstone().send();
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .until(() ->
+                            TestDatabase.query(settings, "SELECT count(*) FROM trimmed_stream")
+                                    .equals("1"));
+            node.terminate();
+        }
+        assertThat(
+                        TestDatabase.execute(
+                                settings,
+                                "UPDATE entry SET encoded = set_byte(encoded, 60, get_byte(encoded, 60) # 1) WHERE kind = 8"))
+                .isOne();
+        List<String> options = new ArrayList<>(List.of("-Dridgeline.storage.type=postgres"));
+        settings.forEach(
+                (name, value) -> options.add("-Dridgeline.storage.postgres." + name + "=" + value));
+        assertThat(launcher.repairStorage(options.toArray(String[]::new)).exit()).isZero();
+
+        try (Node node = launcher.start();
+                RidgelineClient client = RidgelineClient.connect("127.0.0.1:" + node.port())) {
+            assertThatThrownBy(() -> appendTwo(client, "closed"))
+                    .isInstanceOfSatisfying(
+                            RidgelineException.class,
+                            e -> assertThat(e.code()).isEqualTo(ErrorCode.STREAM_DELETED));
         }
     }
 

@@ -584,7 +584,8 @@ class GroupsIT {
                 .containsExactly("crash-bad");
         assertThat(client.read(Source.all()).stream().map(RecordedEvent::stream))
                 .noneMatch(stream -> stream.startsWith("$") && !stream.startsWith("$$wake-"));
-        assertThat(client.streams("$", "", 10).streams()).allMatch(stream -> stream.stream().startsWith("$$wake-"));
+        assertThat(client.streams("$", "", 10).streams())
+                .allMatch(stream -> stream.stream().startsWith("$$wake-"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.retention;
 
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.api.v1.Tag;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.MetadataStreams;
@@ -44,7 +45,12 @@ import org.jspecify.annotations.Nullable;
 /// [RefusedException].
 final class ClusterStore implements RetentionStore {
     private static final Filter METADATA =
-            Filter.newBuilder().addTypes(MetadataStreams.TYPE).build();
+            Filter.newBuilder()
+                    .addTags(
+                            Tag.newBuilder()
+                                    .setKey(LimitTags.KEY)
+                                    .setValue(LimitTags.HAS_LIMITS.value()))
+                    .build();
 
     private final NodeContext context;
     private final ReadService reads;
@@ -98,16 +104,12 @@ final class ClusterStore implements RetentionStore {
                 METADATA,
                 after,
                 event ->
-                        event.getTagsList().stream()
-                                        .noneMatch(tag ->
-                                                LimitTags.hasLimits(tag.getKey(), tag.getValue()))
-                                || reader.test(
-                                        eventOf(
-                                                event,
-                                                new StreamKey(
-                                                        LocalEvents.streamOf(event).partitionKey(),
-                                                        MetadataStreams.subjectOf(
-                                                                event.getStream())))));
+                        reader.test(
+                                eventOf(
+                                        event,
+                                        new StreamKey(
+                                                LocalEvents.streamOf(event).partitionKey(),
+                                                MetadataStreams.subjectOf(event.getStream())))));
     }
 
     private long readAfter(Filter filter, long after, Predicate<RecordedEvent> reader) {

@@ -106,7 +106,7 @@ final class MetadataWriter {
         }
         List<Tag> marks = new ArrayList<>();
         if (limits != null && !usesRule) {
-            marks.add(LimitTags.of(limits));
+            marks.addAll(LimitTags.of(limits));
         }
         if (trims) {
             marks.add(LimitTags.TRUNCATES);

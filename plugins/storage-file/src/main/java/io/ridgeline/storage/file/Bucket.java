@@ -206,8 +206,8 @@ final class Bucket implements LogBucket {
         if (needed > formatVersion) {
             try {
                 // The new version needs a new file.
-reserve.makeRoom(0, folder.path());
-FileStorage.raiseFormat(folder.disk(), needed);
+                reserve.makeRoom(0, folder.path());
+                FileStorage.raiseFormat(folder.disk(), needed);
             } catch (Disk.FullException e) {
                 throw FileStorage.failed("cannot raise the format version", e);
             } catch (IOException e) {

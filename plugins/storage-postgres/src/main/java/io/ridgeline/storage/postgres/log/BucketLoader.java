@@ -1,7 +1,5 @@
 package io.ridgeline.storage.postgres.log;
 
-import io.ridgeline.storage.postgres.table.LostTombstones;
-
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -16,6 +14,7 @@ import io.ridgeline.storage.postgres.sql.SqlBatch;
 import io.ridgeline.storage.postgres.table.EventTable;
 import io.ridgeline.storage.postgres.table.LogTable;
 import io.ridgeline.storage.postgres.table.LogTable.Row;
+import io.ridgeline.storage.postgres.table.LostTombstones;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -146,13 +145,19 @@ public record BucketLoader(
         }
 
         /// {@return whether the entry was a tombstone, and is intact again}
-private boolean restoreTombstone(Row damaged) {
-return database.untilDone(connection -> {
-Optional<Entry> rebuilt = LostTombstones.rebuild(connection, partition, damaged);
-if (rebuilt.isPresent()) { SqlBatch batch = new SqlBatch(connection); LogTable.replace(batch, rebuilt.get()); batch.execute(); }
-return rebuilt.isPresent(); }); }
+        private boolean restoreTombstone(Row damaged) {
+            return database.untilDone(connection -> {
+                Optional<Entry> rebuilt = LostTombstones.rebuild(connection, partition, damaged);
+                if (rebuilt.isPresent()) {
+                    SqlBatch batch = new SqlBatch(connection);
+                    LogTable.replace(batch, rebuilt.get());
+                    batch.execute();
+                }
+                return rebuilt.isPresent();
+            });
+        }
 
-/// Replaces all damaged entries up to an index.
+        /// Replaces all damaged entries up to an index.
         void searchIndexed(long lastIndex) {
             long[] sequence = new long[1];
             forEachRow(
@@ -160,7 +165,8 @@ return rebuilt.isPresent(); }); }
                     1,
                     lastIndex,
                     row -> {
-                        if (row.entry() == null && !restoreTombstone(row)) { replace(row, sequence[0], true);
+                        if (row.entry() == null && !restoreTombstone(row)) {
+                            replace(row, sequence[0], true);
                         }
                         sequence[0] = row.nextSequence();
                         return true;
