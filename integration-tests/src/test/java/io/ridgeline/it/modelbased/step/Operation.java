@@ -80,8 +80,6 @@ public enum Operation {
         return switch (this) {
             case RECOVER -> shape.isReplicated();
             case FILL_DISK -> shape.hasFiles();
-            // Only the file storage keeps a second copy of a tombstone.
-            case DAMAGE_TOMBSTONE -> shape.hasFiles() || shape.isReplicated();
             default -> true;
         };
     }
