@@ -277,7 +277,7 @@ class UpgradeIT {
     /// event.
     private static void check(LocalCluster cluster, ClusterLoad load) {
         for (int number : cluster.numbers()) {
-            StoredEvents stored = StoredEvents.of(cluster.node(number).events());
+            StoredEvents stored = StoredEvents.amongHiddenOnes(cluster.node(number).events());
             load.check(stored);
             assertThat((long) stored.size())
                     .as("events on n%d", number)

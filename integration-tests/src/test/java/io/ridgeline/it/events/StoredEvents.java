@@ -32,6 +32,15 @@ public final class StoredEvents {
         return of(node, Consistency.LINEARIZABLE);
     }
 
+    /// {@return the same for a cluster with rules or groups} Their hidden records leave gaps in the
+    /// sequences, which the node must flag.
+    public static StoredEvents amongHiddenOnes(EventStoreBlockingStub node) {
+        return read(
+                node,
+                ReadAllRequest.newBuilder().setConsistency(Consistency.LINEARIZABLE).build(),
+                true);
+    }
+
     /// {@return all events that the node knows to be confirmed}
     public static StoredEvents local(EventStoreBlockingStub node) {
         return of(node, Consistency.LOCAL);
@@ -46,23 +55,25 @@ public final class StoredEvents {
                         ReadAllRequest.newBuilder()
                                 .setConsistency(Consistency.LOCAL)
                                 .addAllPartitions(partitions)
-                                .build());
+                                .build(),
+                        false);
         partitions.forEach(
                 each -> stored.partitions.computeIfAbsent(each, any -> new ArrayList<>()));
         return stored;
     }
 
     private static StoredEvents of(EventStoreBlockingStub node, Consistency consistency) {
-        return read(node, ReadAllRequest.newBuilder().setConsistency(consistency).build());
+        return read(node, ReadAllRequest.newBuilder().setConsistency(consistency).build(), false);
     }
 
-    private static StoredEvents read(EventStoreBlockingStub node, ReadAllRequest request) {
+    private static StoredEvents read(
+            EventStoreBlockingStub node, ReadAllRequest request, boolean hasHiddenEvents) {
         StoredEvents stored = new StoredEvents();
         Iterator<ReadResponse> answers = node.readAll(request);
         while (answers.hasNext()) {
             answers.next().getEventsList().forEach(stored::add);
         }
-        stored.check();
+        stored.check(hasHiddenEvents);
         return stored;
     }
 
@@ -99,13 +110,16 @@ public final class StoredEvents {
         byId.put(event.getId(), event);
     }
 
-    private void check() {
+    private void check(boolean hasHiddenEvents) {
         Map<List<String>, Long> nextVersions = new HashMap<>();
         Set<List<Object>> ids = new HashSet<>();
         partitions.forEach((partition, events) -> {
             long nextSequence = 0;
             for (RecordedEvent event : events) {
                 String key = keyOf(event);
+                if (hasHiddenEvents && event.getAfterGap()) {
+                    nextSequence = Math.max(nextSequence, event.getSequence());
+                }
                 if (event.getSequence() != nextSequence++) {
                     throw new AssertionError(
                             "sequence " + (nextSequence - 1) + " expected: " + event);

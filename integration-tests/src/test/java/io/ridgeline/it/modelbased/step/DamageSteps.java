@@ -22,12 +22,16 @@ final class DamageSteps {
 
     static void damageEvent(Run run) {
         if (run.shape().isReplicated()) {
-            Event event = run.choices().of(run.events().readable(), each -> Draft.STREAMS.contains(each.stream()));
+            Event event =
+                    run.choices()
+                            .of(
+                                    run.events().readable(),
+                                    each -> Draft.STREAMS.contains(each.stream()));
             damage(run, event.toString(), Draft.spotOf(event));
             return;
         }
         RetentionSteps.set(run, new Rule("lost-", false, Limits.NONE, false));
-// The model never learns of this event.
+        // The model never learns of this event.
         List<Event> lost =
                 new Draft(run).add(StreamId.of("lost-" + run.choices().word()), 0).events();
         run.cluster().java().append(lost, false);
