@@ -306,6 +306,38 @@ class RetentionIT {
     }
 
     @Test
+    void metadataProtectsAStreamFromTheRuleOfItsPrefix() {
+        client.retention().set(RetentionRule.ofPrefix("under-").withMaxCount(1));
+        setAsKurrentDb("under-raised", "{'$maxCount':1}");
+        setOverHttp("under-raised", "", "{'$maxCount':3}");
+        setOverHttp("under-imported", "", "{'$maxCount':3}");
+        setAsKurrentDb("under-imported", "{'$maxCount':3}");
+        setAsKurrentDb("under-edited", "{'$maxCount':3,'owner':'ann'}");
+        setAsKurrentDb("under-edited", "{'$maxCount':3,'owner':'bob'}");
+        client.trim("$$under-edited").keepLast(1).send();
+        List<String> streams = List.of("under-raised", "under-imported", "under-edited");
+        streams.forEach(stream -> append(stream, 4));
+
+        awaitRound();
+        assertThat(streams).allSatisfy(stream -> assertThat(versions(stream)).hasSize(3));
+    }
+
+    @Test
+    void aRepeatCannotEnforceMetadataThatWasOnlyStored() {
+        assertThat(
+                        Stream.of("", "?enforce=true")
+                                .map(query ->
+                                        new Http(cluster.node(2).managementPort())
+                                                .with("{'$maxCount':1}")
+                                                .header("Idempotency-Key", "once")
+                                                .put("/streams/repeated/metadata" + query)
+                                                .statusCode()))
+                .satisfiesExactly(
+                        first -> assertThat(first).isEqualTo(204),
+                        second -> assertThat(second).isBetween(400, 499));
+    }
+
+    @Test
     void everyFrontCanAskForLimits() {
         append("asked", 4);
         setOverHttp("asked", "?enforce=true", "{'$tb':1}");

@@ -51,6 +51,12 @@ public final class Rules {
         return found;
     }
 
+    /// {@return the limits of the rule [#of] a stream}
+    public RetentionLimits limitsOf(String stream) {
+        Rule rule = of(stream);
+        return rule == null ? RetentionLimits.NONE : rule.limits();
+    }
+
     /// {@return the limits of the rules that stand for metadata}
     public Map<StreamKey, RetentionLimits> fromMetadata() {
         return Collections.unmodifiableMap(fromMetadata);

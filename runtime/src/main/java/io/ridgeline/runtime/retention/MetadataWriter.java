@@ -98,6 +98,11 @@ final class MetadataWriter {
         boolean isSuperseded = stored.filter(event -> event.version() < end - 1).isPresent();
         RetentionLimits limits =
                 isSuperseded ? null : limitsToEnforce(wanted.limits(), previous, history);
+        if (limits != null
+                && stored.filter(event -> LimitTags.limitsIn(event.tags()) == null).isPresent()) {
+            requireInForce(limits, new MetadataHistory(metadata, end));
+            limits = null;
+        }
         // Nodes of the release before log version 7 would not see a tag, and apply a prefix's rule
         // instead.
         boolean usesRule = limits != null && !rules.isUpgraded(snapshot);
@@ -105,7 +110,7 @@ final class MetadataWriter {
             prepareRules(limits, usesRule);
         }
         List<Tag> marks = new ArrayList<>();
-        if (limits != null && !usesRule) {
+        if (limits != null) {
             marks.addAll(LimitTags.of(limits));
         }
         if (trims) {
@@ -120,8 +125,8 @@ final class MetadataWriter {
                         conditions);
         try {
             if (limits != null) {
-                rules.update(
-                        set -> set.withMetadata(stream, usesRule ? limits : RetentionLimits.NONE));
+                RetentionLimits ofRule = usesRule ? limits : RetentionLimits.NONE;
+                rules.update(set -> set.withMetadata(stream, ofRule));
             }
             if (trims) {
                 submit(
@@ -164,7 +169,8 @@ final class MetadataWriter {
             RetentionLimits declared,
             MetadataHistory.@Nullable Version previous,
             MetadataHistory history) {
-        if (previous != null && previous.settings().limits().equals(declared)) {
+        boolean isCopied = previous != null && previous.settings().limits().equals(declared);
+        if (isCopied && (declared.keepsAll() || !caller.mayTrim())) {
             return null;
         }
         Rules all = rules.read(snapshot).rules().forEngine();
@@ -174,23 +180,46 @@ final class MetadataWriter {
         RetentionLimits wanted =
                 previous == null
                         ? declared
-                        : MetadataLimits.ofEdit(previous.settings().limits(), declared, inForce);
+                        : MetadataLimits.ofEdit(
+                                previous.settings().limits(),
+                                declared,
+                                inForce,
+                                rule == null || rule.isWholeName()
+                                        ? RetentionLimits.NONE
+                                        : rule.limits());
         boolean equalsRule = rule != null && rule.limits().equals(wanted);
-        if (rule != null && rule.isWholeName() && !wanted.keepsAll() && !equalsRule) {
+        if (!isCopied && rule != null && rule.isWholeName() && !wanted.keepsAll() && !equalsRule) {
             throw RefusedException.of(
                     ErrorCode.COMMAND_REFUSED,
                     "stream \"%s\" has a rule of retention with other limits; see 'ridgeline retention list'"
                             .formatted(stream.stream()));
         }
+        // Before the upgrade, limits of its own would cost the stream one of the rules.
+        boolean followsRule =
+                equalsRule && (isCopied || !caller.mayTrim() || !rules.isUpgraded(snapshot));
         boolean isPlainEnough =
                 inForce == null
-                        ? wanted.keepsAll() || equalsRule
-                        : !wanted.isTighterThan(inForce) && !caller.mayTrim();
+                        ? wanted.keepsAll() || followsRule
+                        : (isCopied && wanted.keepsAll())
+                                || (!wanted.isTighterThan(inForce) && !caller.mayTrim());
         if (isPlainEnough) {
             return null;
         }
         caller.requireTrimmer();
         return wanted;
+    }
+
+    /// A repeat cannot add a tag to the stored event, so it must not claim to have set limits.
+    private void requireInForce(RetentionLimits limits, MetadataHistory history) {
+        Rules all = rules.read(snapshot).rules().forEngine();
+        if (!limits.equals(
+                Objects.requireNonNullElse(
+                        MetadataLimits.inForce(history.limits(), all.fromMetadata().get(stream)),
+                        all.limitsOf(stream.stream())))) {
+            throw RefusedException.of(
+                    ErrorCode.EVENT_ID_CONFLICT,
+                    "this metadata was stored under the same id without enforcing its limits; send it with a new id");
+        }
     }
 
     /// Fails before the append if the rules would refuse the limits.

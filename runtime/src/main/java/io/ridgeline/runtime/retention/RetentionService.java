@@ -105,7 +105,12 @@ public final class RetentionService {
             List<String> doubts = loop.doubtsAbout(stored);
             // The node in charge may doubt the time although this one does not.
             if (!doubts.isEmpty() || stored.nextVersion() > 0) {
-                store.accept(all, time.read(0).wall());
+                RetentionClock.Reading now = time.read(0);
+                store.accept(
+                        all,
+                        now.equals(RetentionClock.Reading.UNKNOWN)
+                                ? stored.stamp().acceptedMicros()
+                                : now.wall());
             }
             return ResumeRetentionResponse.newBuilder().addAllDoubts(doubts).build();
         });

@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The rules and the limits of streams, and the events that they delete.
@@ -63,7 +62,9 @@ public final class RetentionPolicy {
         Limits wanted = metadata.limits();
         Limits written = before.written().limits();
         Limits loosened =
-                Objects.requireNonNullElse(before.inForce(), Limits.NONE).loosenedBy(wanted);
+                before.inForce() == null
+                        ? protecting(wanted, ruleOf(stream))
+                        : before.inForce().loosenedBy(wanted);
         Limits limits =
                 new Limits(
                         (enforced.covers(written.maxCount(), wanted.maxCount()) ? wanted : loosened)
@@ -75,14 +76,24 @@ public final class RetentionPolicy {
         // Going back to the rules could delete more, so a plain append does not.
         boolean isPlain =
                 enforced == Metadata.Enforced.NOTHING
-                        || (enforced == Metadata.Enforced.CHANGES && wanted.equals(written))
-                        || (before.inForce() == null && limits.equals(ruleOf(stream).limits()));
+                        || (enforced == Metadata.Enforced.CHANGES
+                                && wanted.equals(written)
+                                && (before.inForce() != null
+                                        || limits.equals(ruleOf(stream).limits())));
         boolean hasOwn = isPlain ? before.inForce() != null : !limits.equals(Limits.NONE);
 
         ofStreams.put(stream, new Own(metadata, hasOwn ? limits : null));
         if (enforced.covers(before.written().truncateBefore(), metadata.truncateBefore())) {
             events.trim(stream, metadata.truncateBefore());
         }
+    }
+
+    /// {@return those of some limits that are no tighter than the rule of a prefix}
+    private static Limits protecting(Limits wanted, Rule rule) {
+        Limits looser = rule.isWholeName() ? Limits.NONE : rule.limits().loosenedBy(wanted);
+        return new Limits(
+                looser.maxCount() == wanted.maxCount() ? wanted.maxCount() : 0,
+                looser.maxAgeSeconds() == wanted.maxAgeSeconds() ? wanted.maxAgeSeconds() : 0);
     }
 
     public Metadata metadataOf(StreamId stream) {
@@ -110,7 +121,10 @@ public final class RetentionPolicy {
                         Comparator.comparing(Rule::isWholeName)
                                 .thenComparingInt(rule -> rule.prefix().length()))
                 .filter(rule ->
-                        own == null || rule.isWholeName() || rule.limits().equals(Limits.NONE))
+                        own == null
+                                || rule.isWholeName()
+                                || own.equals(rule.limits())
+                                || rule.limits().equals(Limits.NONE))
                 .orElse(new Rule(stream.name(), true, own == null ? Limits.NONE : own, false));
     }
 
