@@ -206,6 +206,37 @@ class CopiesIT {
                 .noneMatch(text -> ByteSearch.inBackups(tagged, text).isEmpty());
     }
 
+    @Test
+    void aScrubByTagErasesSnapshotsUnlessItIsToKeepThem() {
+        Path saved = folder.resolve("entities");
+        List<String> carts = List.of("spared", "forgotten");
+        for (String cart : carts) {
+            source.append("shop/" + cart)
+                    .partitionKey("shop")
+                    .event(EventData.json("Filled", "\"BOUGHT\"").withTag("cart", cart))
+                    .send();
+            source.append("shop-snapshots/" + cart)
+                    .event(EventData.json("Cart", "1").withTag("axon-sequence", "0"))
+                    .send();
+        }
+        good(sourceNode, "backup", "create", saved.toString());
+        carts.forEach(cart -> source.trim("shop/" + cart).partitionKey("shop").upTo(0).send());
+
+        good(
+                sourceNode,
+                "backup",
+                "scrub",
+                saved.toString(),
+                "--tag=cart=spared",
+                "--keep-snapshots");
+        good(sourceNode, "backup", "scrub", saved.toString(), "--tag=cart=forgotten");
+
+        assertThat(ByteSearch.inBackups(saved, "BOUGHT")).isEmpty();
+        assertThat(carts)
+                .filteredOn(cart -> source.history("shop-snapshots/" + cart, "").hasNext())
+                .containsExactly("spared");
+    }
+
     private String export(String part) throws IOException {
         return Files.write(
                         folder.resolve(part + ".jsonl"),

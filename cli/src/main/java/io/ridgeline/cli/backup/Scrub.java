@@ -89,7 +89,7 @@ final class Scrub {
                             problems.add(
                                     new CommandTally.Shortfall(
                                             0,
-                                            "backup %d keeps erased content until it is repaired or pruned: %s"
+                                            "backup %d keeps erased content until it is pruned: %s"
                                                     .formatted(number, damage.getMessage()))));
         }
         endStep();

@@ -60,6 +60,12 @@ final class ScrubCommand extends BackupSubcommand {
     @Nullable Tag tag;
 
     @Option(
+            names = "--keep-snapshots",
+            description =
+                    "With --tag: do not erase the snapshots that Axon and Pekko keep of the affected streams.")
+    boolean keepsSnapshots;
+
+    @Option(
             names = "--delete-versions",
             description =
                     "In an S3 bucket with versioning: verify the folder, and delete all earlier versions of its files for good.")
@@ -89,7 +95,7 @@ final class ScrubCommand extends BackupSubcommand {
             tagged.search(folder, tag, client);
         }
         if (client != null && !dryRun) {
-            tagged.erase(client);
+            tagged.erase(client, keepsSnapshots);
             BackupWriter.addIncrement(client, folder, counter(progress));
         }
         BackupChain chain = new BackupChain(folder);

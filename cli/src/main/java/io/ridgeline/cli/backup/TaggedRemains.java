@@ -63,9 +63,10 @@ final class TaggedRemains {
     }
 
     /// Erases them in the cluster, whose other replicas may still have their content.
-    void erase(RidgelineClient client) {
+    void erase(RidgelineClient client, boolean keepsSnapshots) {
+        Erase events = Erase.events(found.stream().map(Found::event).toList());
         EraseResult _ =
-                client.erasures().erase(Erase.events(found.stream().map(Found::event).toList()));
+                client.erasures().erase(keepsSnapshots ? events.keepingSnapshots() : events);
     }
 
     /// Adds them to the erasures of a scrub. The cluster has no record of those that a recovery has
