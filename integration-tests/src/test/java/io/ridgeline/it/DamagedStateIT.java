@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
@@ -84,6 +85,11 @@ class DamagedStateIT {
             overwriteRules(client);
             overwriteSchemas(client);
             client.groups().resume("mail");
+            // The children inherit the history of the loss, which is no new one.
+            client.operations().changeLayout(LayoutChange.split(0));
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .until(() -> !client.end(Source.key("$groups")).partitions().containsKey(0));
             node.kill();
         }
         try (Node node = launcher.start();

@@ -320,6 +320,9 @@ class RetentionIT {
 
         awaitRound();
         assertThat(streams).allSatisfy(stream -> assertThat(versions(stream)).hasSize(3));
+
+        client.erasures().erase(Erase.stream("under-raised"));
+        awaitVersions("under-raised", 3L);
     }
 
     @Test

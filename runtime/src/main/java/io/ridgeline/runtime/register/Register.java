@@ -59,7 +59,7 @@ public record Register(NodeContext context, StreamKey key, String contentType, R
         // A last-resort recovery is an operator's decision, and leaves no holes.
         boolean hasLoss =
                 last.hasStamp
-                        && last.stamp.lossesIn(cluster, reader.partitions()).stream()
+                        && last.stamp.lossesIn(context.partitions(), reader.partitions()).stream()
                                 .anyMatch(loss -> !loss.isRecovery());
         return new Head(
                 end,

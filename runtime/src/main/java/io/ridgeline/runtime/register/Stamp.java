@@ -1,8 +1,8 @@
 package io.ridgeline.runtime.register;
 
-import io.ridgeline.engine.state.Fork;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
@@ -10,12 +10,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /// The metadata of a record in a [Register]: the losses that were known and accepted when it was
 /// written.
@@ -23,7 +24,7 @@ import java.util.UUID;
 /// Its form is: the id of the cluster; u8 1 if damaged; varint time; a varint count, and that many
 /// pairs of varints for a partition and its history.
 ///
-/// @param histories by partition; those that are 0 are left out
+/// @param histories by partition; before the first split or merge, those that are 0 are left out
 /// @param isDamaged whether the record was derived from a state that may have lacked a record
 /// @param acceptedMicros the time of an operator's last acceptance, since 1970; 0 if it plays no
 ///   part
@@ -45,7 +46,9 @@ public record Stamp(
     public static Stamp accepting(UUID cluster, Collection<Partition> partitions, long micros) {
         SortedMap<PartitionId, Integer> histories = new TreeMap<>();
         partitions.forEach(each -> histories.put(each.id(), each.published().history()));
-        histories.values().removeIf(history -> history == 0);
+        if (partitions.stream().allMatch(each -> each.published().end() == null)) {
+            histories.values().removeIf(history -> history == 0);
+        }
         return new Stamp(cluster, histories, false, micros);
     }
 
@@ -56,22 +59,30 @@ public record Stamp(
     /// {@return the losses that it does not accept}
     ///
     /// @param partitions each after its ancestors
-    public List<Loss> lossesIn(UUID present, Collection<Partition> partitions) {
+    public List<Loss> lossesIn(PartitionTable table, Collection<Partition> partitions) {
         List<Loss> losses = new ArrayList<>();
-        // A child begins in the history of its parent's last recovery.
-        Set<Integer> inherited = new HashSet<>();
+        Map<PartitionId, Integer> accepted =
+                table.clusterId().equals(cluster) ? histories : Map.of();
+        Map<PartitionId, Partition> seen = new HashMap<>();
         for (Partition partition : partitions) {
             PartitionView state = partition.published();
-            List<Integer> recoveries = state.forks().stream().map(Fork::newHistory).toList();
-            boolean isRecovery = recoveries.contains(state.history());
-            int accepted = present.equals(cluster) ? histories.getOrDefault(partition.id(), 0) : 0;
-            if (state.history() > accepted
-                    && (isRecovery || !inherited.contains(state.history()))) {
-                losses.add(new Loss(partition.id(), isRecovery));
+            // A child begins in the highest history of its parents.
+            int inherited =
+                    table.lineage().parentsOf(partition.id()).stream()
+                            .flatMap(id ->
+                                    Stream.ofNullable(
+                                            seen.containsKey(id) ? seen.get(id) : table.get(id)))
+                            .mapToInt(parent -> parent.published().history())
+                            .max()
+                            .orElse(0);
+            if (state.history() > accepted.getOrDefault(partition.id(), inherited)) {
+                losses.add(
+                        new Loss(
+                                partition.id(),
+                                state.forks().stream()
+                                        .anyMatch(fork -> fork.newHistory() == state.history())));
             }
-            if (state.end() != null) {
-                inherited.addAll(recoveries);
-            }
+            seen.put(partition.id(), partition);
         }
         return losses;
     }

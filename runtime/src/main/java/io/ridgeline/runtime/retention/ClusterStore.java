@@ -14,6 +14,7 @@ import io.ridgeline.engine.retention.RetentionStore.Event;
 import io.ridgeline.engine.retention.RetentionStore.Inputs;
 import io.ridgeline.engine.retention.RetentionStore.PlannedTrim;
 import io.ridgeline.engine.retention.RetentionStore.StreamView;
+import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.append.AppendRefusals;
 import io.ridgeline.runtime.append.InternalAppend;
 import io.ridgeline.runtime.context.NodeContext;
@@ -44,8 +45,10 @@ import org.jspecify.annotations.Nullable;
 /// Connects the engine's retention to the cluster. For one thread; all methods block, and throw
 /// [RefusedException].
 final class ClusterStore implements RetentionStore {
+    /// With the notices, because an erasure of metadata returns its stream to its prefix's rule.
     private static final Filter METADATA =
             Filter.newBuilder()
+                    .setErasureNotices(true)
                     .addTags(
                             Tag.newBuilder()
                                     .setKey(LimitTags.KEY)
@@ -103,13 +106,15 @@ final class ClusterStore implements RetentionStore {
         return readAfter(
                 METADATA,
                 after,
-                event ->
-                        reader.test(
-                                eventOf(
-                                        event,
-                                        new StreamKey(
-                                                LocalEvents.streamOf(event).partitionKey(),
-                                                MetadataStreams.subjectOf(event.getStream())))));
+                event -> {
+                    String name = NoticeStreams.subjectOf(event.getStream());
+                    StreamKey subject =
+                            new StreamKey(
+                                    LocalEvents.streamOf(event).partitionKey(),
+                                    MetadataStreams.subjectOf(name));
+                    return !MetadataStreams.isMetadata(name)
+                            || reader.test(eventOf(event, subject));
+                });
     }
 
     private long readAfter(Filter filter, long after, Predicate<RecordedEvent> reader) {

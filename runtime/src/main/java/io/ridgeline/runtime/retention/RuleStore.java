@@ -127,7 +127,7 @@ final class RuleStore {
         if (stored.stamp.isDamaged()) {
             reasons.add("retention is paused, because the newest change of its rules may be lost");
         }
-        stored.stamp.lossesIn(cluster, all).stream()
+        stored.stamp.lossesIn(context.partitions(), all).stream()
                 .collect(
                         Collectors.partitioningBy(
                                 Stamp.Loss::isRecovery,

@@ -16,6 +16,10 @@ public record ShownEvent(
     /// Shortens the padding for messages. Of stream metadata, only the data is the writer's.
     public ShownEvent {
         data = PADDING.matcher(data).replaceAll(run -> "~" + run.group().length());
+        // KurrentDB's append to several streams stores these properties as the metadata.
+        if (metadata.equals("{\"$schema.format\":\"Json\",\"$schema.name\":\"" + type + "\"}")) {
+            metadata = "";
+        }
         if (stream.isMetadata()) {
             id = "";
             metadata = "";

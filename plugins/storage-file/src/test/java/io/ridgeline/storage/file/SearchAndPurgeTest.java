@@ -294,14 +294,12 @@ class SearchAndPurgeTest {
     }
 
     @Test
-    void aFullDiskOnlyDelaysThePurge() {
+    void onAFullDiskThePurgeTakesTheSpaceOfTheNextSegment() {
         Node node = new Node().filled();
         node.trim(119);
         node.disk.capacity(node.disk.usedBytes() + 5_000);
         node.settle();
-        assertThat(node.matches(TAG)).hasSize(120);
-        node.disk.capacity(node.disk.usedBytes() + 25_000);
-        node.settle();
+
         assertThat(node.segmentBytes(0) + node.segmentBytes(1)).isLessThan(20_000);
         node.verifyAndRestart();
     }

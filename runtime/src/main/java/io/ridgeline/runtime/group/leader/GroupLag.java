@@ -17,6 +17,8 @@ final class GroupLag {
 
     private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final int REPEATS_MAX = 10;
+
     final Group group;
     final GroupSelection selection;
     private final NewEventWatcher watcher;
@@ -28,6 +30,7 @@ final class GroupLag {
     private LagSearch.@Nullable Lag lag;
     private LagSearch.@Nullable Lag parkedLag;
     private int lagRewinds;
+    private long cutShortSearches;
     private long searchedAtNanos;
     private long searchedRemovals;
     private long checkpoint;
@@ -75,9 +78,18 @@ final class GroupLag {
         parkedLag = inParked;
         lag = found;
         lagRewinds = rewinds;
-        if (!found.problem().isEmpty() || (!found.isComplete() && found.events() == 0)) {
+        // On a busy node, a search can run out of time although the lag is small enough to count.
+        boolean isCutShort = isCutShort(found) || (inParked != null && isCutShort(inParked));
+        cutShortSearches = isCutShort ? cutShortSearches + 1 : 0;
+        if (!found.problem().isEmpty()
+                || (isCutShort && cutShortSearches <= REPEATS_MAX)
+                || (!found.isComplete() && found.events() == 0)) {
             onOutdated();
         }
+    }
+
+    private static boolean isCutShort(LagSearch.Lag found) {
+        return !found.isComplete() && found.events() < LagSearch.COUNTED_MAX;
     }
 
     /// {@return the events that wait; −1 if that is not known}
