@@ -23,8 +23,9 @@ import org.junit.jupiter.api.Test;
 class ProtocolVersionIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int CURRENT = TestEnvironment.NEWEST_LOG_VERSION;
-    private static final int LATER_MIN = 7;
-    private static final int LATER_MAX = 9;
+    private static final int LATER_MIN = CURRENT + 1;
+    private static final int LATER_MAX = CURRENT + 3;
+    private static final String LATER_RANGE = LATER_MIN + " to " + LATER_MAX;
 
     @Test
     void aNodeWithANewerProtocolIsIgnoredUntilItIsDowngraded() {
@@ -58,10 +59,13 @@ class ProtocolVersionIT {
                                                 .equals("alive"));
                         assertThat(cluster.node(number).log())
                                 .contains(
-                                        "node n3 speaks protocol versions 7 to 9, this node 1 to "
+                                        "node n3 speaks protocol versions "
+                                                + LATER_RANGE
+                                                + ", this node 1 to "
                                                 + CURRENT
                                                 + ": they share none",
-                                        "upgrade this node first, to a release that speaks 7",
+                                        "upgrade this node first, to a release that speaks "
+                                                + LATER_MIN,
                                         "docs/operating/upgrade.md");
                     }
                     write(cluster);
@@ -72,7 +76,8 @@ class ProtocolVersionIT {
                                             .finishUpgrade(
                                                     FinishUpgradeRequest.getDefaultInstance()));
                     assertThat(outdated.code()).isEqualTo("COMMAND_REFUSED");
-                    assertThat(outdated.message()).contains("n3 supports version 9", "upgrade n1");
+                    assertThat(outdated.message())
+                            .contains("n3 supports version " + LATER_MAX, "upgrade n1");
                 }
                 cluster.restart(3);
                 Awaitility.await("n3")
@@ -96,7 +101,7 @@ class ProtocolVersionIT {
                 assertThat(outcome.err())
                         .contains(
                                 "this node speaks protocol versions 1 ",
-                                "node n1 speaks 7 to 9, node n2 speaks 7",
+                                "node n1 speaks " + LATER_RANGE + ", node n2 speaks " + LATER_MIN,
                                 "start a release of Ridgeline here",
                                 "docs/operating/upgrade.md");
             }
