@@ -34,30 +34,4 @@ public record MetadataLimits(RetentionLimits declared, @Nullable RetentionLimits
     private static RetentionLimits loosen(RetentionLimits limits, @Nullable RetentionLimits by) {
         return by == null ? limits : limits.loosenedBy(by);
     }
-
-    /// {@return the limits that an edit asks for} A value that it only copies from the previous
-    /// version keeps the effect that it had, since any writer may have stored it (K2).
-    ///
-    /// @param inForce null if the stream has no limits of its own
-    /// @param ofPrefix the limits that it has without any of its own. A copied value that is no
-    ///   tighter counts, since it can only protect events
-    public static RetentionLimits ofEdit(
-            RetentionLimits previous,
-            RetentionLimits next,
-            @Nullable RetentionLimits inForce,
-            RetentionLimits ofPrefix) {
-        RetentionLimits kept =
-                inForce != null
-                        ? inForce
-                        : new RetentionLimits(
-                                unlessTighter(next.maxAgeSeconds(), ofPrefix.maxAgeSeconds()),
-                                unlessTighter(next.maxCount(), ofPrefix.maxCount()));
-        return new RetentionLimits(
-                (next.maxAgeSeconds() == previous.maxAgeSeconds() ? kept : next).maxAgeSeconds(),
-                (next.maxCount() == previous.maxCount() ? kept : next).maxCount());
-    }
-
-    private static long unlessTighter(long limit, long other) {
-        return other > 0 && limit >= other ? limit : 0;
-    }
 }

@@ -91,10 +91,7 @@ public record TrimPlanner(Inputs inputs, RetentionClock.Reading time) {
         }
         RetentionLimits own =
                 MetadataLimits.inForce(view.metadata(), inputs.rules().fromMetadata().get(stream));
-        if (own != null) {
-            return own;
-        }
-        return rule == null ? RetentionLimits.NONE : rule.limits();
+        return own != null ? own : inputs.rules().limitsOf(stream.stream());
     }
 
     /// A group holds back only the events that it selects (K4).

@@ -6,10 +6,9 @@ import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.engine.retention.MetadataEdit;
 import io.ridgeline.engine.retention.MetadataLimits;
 import io.ridgeline.engine.retention.RetentionLimits;
-import io.ridgeline.engine.retention.Rule;
-import io.ridgeline.engine.retention.Rules;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.append.AppendRefusals;
 import io.ridgeline.runtime.append.InternalAppend;
@@ -43,6 +42,7 @@ final class MetadataWriter {
     private final List<AppendCondition> conditions;
     private final StreamKey stream;
     private final List<NewEvent> events = new ArrayList<>();
+    private @Nullable RuleSet storedRules;
 
     /// @param append valid, and permitted for the caller as a plain append
     MetadataWriter(
@@ -169,53 +169,46 @@ final class MetadataWriter {
             RetentionLimits declared,
             MetadataHistory.@Nullable Version previous,
             MetadataHistory history) {
-        boolean isCopied = previous != null && previous.settings().limits().equals(declared);
-        if (isCopied && (declared.keepsAll() || !caller.mayTrim())) {
+        RetentionLimits before = previous == null ? null : previous.settings().limits();
+        // Such an edit must work while the partition of the rules is down.
+        if (declared.equals(before) && (declared.keepsAll() || !caller.mayTrim())) {
             return null;
         }
-        Rules all = rules.read(snapshot).rules().forEngine();
-        Rule rule = all.of(stream.stream());
-        RetentionLimits inForce =
-                MetadataLimits.inForce(history.limits(), all.fromMetadata().get(stream));
-        RetentionLimits wanted =
-                previous == null
-                        ? declared
-                        : MetadataLimits.ofEdit(
-                                previous.settings().limits(),
-                                declared,
-                                inForce,
-                                rule == null || rule.isWholeName()
-                                        ? RetentionLimits.NONE
-                                        : rule.limits());
-        boolean equalsRule = rule != null && rule.limits().equals(wanted);
-        if (!isCopied && rule != null && rule.isWholeName() && !wanted.keepsAll() && !equalsRule) {
+        MetadataEdit edit =
+                new MetadataEdit(
+                        before,
+                        declared,
+                        inForce(history),
+                        storedRules().forEngine().of(stream.stream()));
+        if (edit.contradictsRule()) {
             throw RefusedException.of(
                     ErrorCode.COMMAND_REFUSED,
                     "stream \"%s\" has a rule of retention with other limits; see 'ridgeline retention list'"
                             .formatted(stream.stream()));
         }
-        // Before the upgrade, limits of its own would cost the stream one of the rules.
-        boolean followsRule =
-                equalsRule && (isCopied || !caller.mayTrim() || !rules.isUpgraded(snapshot));
-        boolean isPlainEnough =
-                inForce == null
-                        ? wanted.keepsAll() || followsRule
-                        : (isCopied && wanted.keepsAll())
-                                || (!wanted.isTighterThan(inForce) && !caller.mayTrim());
-        if (isPlainEnough) {
+        if (!edit.needsEnforcing(caller.mayTrim(), rules.isUpgraded(snapshot))) {
             return null;
         }
         caller.requireTrimmer();
-        return wanted;
+        return edit.wanted();
+    }
+
+    private @Nullable RetentionLimits inForce(MetadataHistory history) {
+        return MetadataLimits.inForce(
+                history.limits(), storedRules().forEngine().fromMetadata().get(stream));
+    }
+
+    private RuleSet storedRules() {
+        if (storedRules == null) {
+            storedRules = rules.read(snapshot).rules();
+        }
+        return storedRules;
     }
 
     /// A repeat cannot add a tag to the stored event, so it must not claim to have set limits.
     private void requireInForce(RetentionLimits limits, MetadataHistory history) {
-        Rules all = rules.read(snapshot).rules().forEngine();
-        if (!limits.equals(
-                Objects.requireNonNullElse(
-                        MetadataLimits.inForce(history.limits(), all.fromMetadata().get(stream)),
-                        all.limitsOf(stream.stream())))) {
+        RetentionLimits ofRule = storedRules().forEngine().limitsOf(stream.stream());
+        if (!limits.equals(Objects.requireNonNullElse(inForce(history), ofRule))) {
             throw RefusedException.of(
                     ErrorCode.EVENT_ID_CONFLICT,
                     "this metadata was stored under the same id without enforcing its limits; send it with a new id");
@@ -231,7 +224,7 @@ final class MetadataWriter {
                                     rules.partition().id(), Protocol.SAFE_DELETION),
                             context.addresses()));
         } else if (usesRule) {
-            RuleSet _ = rules.read(snapshot).rules().withMetadata(stream, limits);
+            RuleSet _ = storedRules().withMetadata(stream, limits);
         }
         rules.create();
     }
