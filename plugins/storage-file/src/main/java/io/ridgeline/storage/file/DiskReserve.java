@@ -21,6 +21,10 @@ final class DiskReserve {
 
     private static final long CHECK_INTERVAL_NANOS = 1_000_000_000;
 
+    /// Another program can fill the disk at any moment, and within the interval a burst of appends
+    /// would use up the rest. So the free space is also checked as the log grows.
+    private static final int CHECKS_PER_SEGMENT = 8;
+
     /// Appends stop while the next segment can still be preallocated. So there is room for trims
     /// and for the copy of a segment even if another program takes the free space.
     private static final int HEADROOM_SEGMENTS = 3;
@@ -37,6 +41,7 @@ final class DiskReserve {
     private boolean isFull;
     private long usableBytes;
     private long checkedAt;
+    private long checkedEnd;
     private long headroomBytes;
 
     /// @param partitions the number of partitions in the bucket
@@ -91,7 +96,9 @@ final class DiskReserve {
     long clientBytesFree(LogWriter writer) {
         long now = disk.nanoTime();
         boolean isDue = checkedAt == 0 || now - checkedAt > CHECK_INTERVAL_NANOS;
-        if (isDue || usableBytes < 3L * segmentBytes + 2 * headroomBytes) {
+        boolean hasGrown = writer.writtenEnd() - checkedEnd > segmentBytes / CHECKS_PER_SEGMENT;
+        if (isDue || hasGrown || usableBytes < 3L * segmentBytes + 2 * headroomBytes) {
+            checkedEnd = writer.writtenEnd();
             try {
                 usableBytes = disk.usableBytes();
             } catch (IOException e) {

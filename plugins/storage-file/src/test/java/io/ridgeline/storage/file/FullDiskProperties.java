@@ -120,4 +120,18 @@ class FullDiskProperties {
             workload.restartAndCheck(false);
         });
     }
+
+    @Test
+    void aBurstOfAppendsLeavesRoomForDeletingAfterAnotherProgramHasFilledTheDisk() {
+        forSeeds(seed -> {
+            Workload workload = Workload.withSegments(seed, SEGMENT_BYTES).withLargeEvents();
+            workload.startNode();
+            workload.disk.advance(2_000_000_000L);
+            assertThat(workload.hasRoomForEvents()).isTrue();
+
+            workload.disk.capacity(workload.disk.usedBytes() + FREE_BYTES);
+
+            assertThat(workload.appendUpToHeadroom()).isGreaterThan(FREE_BYTES / 2);
+        });
+    }
 }

@@ -347,6 +347,20 @@ final class Workload {
         return total;
     }
 
+    /// Appends for as long as the bucket has room for new events. No time passes.
+    ///
+    /// @return the number of bytes that are left for deleting
+    long appendUpToHeadroom() {
+        while (hasRoomForEvents() && tryAppend() > 0) {
+            sync();
+        }
+        return bucket.clientBytesFree();
+    }
+
+    boolean hasRoomForEvents() {
+        return bucket.appendBytesFree() > 0;
+    }
+
     /// Lets the bucket do background work.
     void maintain() {
         bucket.maintain();
