@@ -4,26 +4,22 @@ import io.ridgeline.engine.group.ParkedStream;
 import io.ridgeline.engine.group.Report;
 import io.ridgeline.engine.group.leader.GroupLeader;
 import io.ridgeline.engine.request.AppendResult;
-import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.runtime.access.InternalStreams;
 import io.ridgeline.runtime.append.InternalAppend;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.InternalStreamReader;
 import io.ridgeline.runtime.read.ReadService;
-import io.ridgeline.runtime.read.position.KeyPartitions;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
-import io.ridgeline.spi.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -126,48 +122,16 @@ public final class ParkedErrors {
         if (streams.isEmpty()) {
             return streams;
         }
-        KeyPartitions partitions =
-                reads.scope().partitions().localPartitionsOfKey(STREAM.partitionKey());
-        long lastIndex =
-                reads.readIndexes()
-                        .await(
-                                partitions.owner(),
-                                new ReadIndexRequest.Level.Linearizable(),
-                                READ_TIMEOUT)
-                        .index();
-        try {
-            return streams.stream()
-                    .map(each ->
-                            each.toBuilder()
-                                    .setError(
-                                            find(
-                                                            idOf(
-                                                                    each.getOrdinal(),
-                                                                    each.getParkedMicros()),
-                                                            partitions,
-                                                            lastIndex)
-                                                    .orElse(each.getError()))
-                                    .build())
-                    .toList();
-        } catch (StorageException e) {
-            throw new RefusedException(Refusal.storageFailed(e));
-        }
+        InternalStreamReader errors =
+                InternalStreamReader.linearizable(reads, STREAM, READ_TIMEOUT);
+        return streams.stream().map(each -> withError(each, errors)).toList();
     }
 
-    private static Optional<String> find(UUID id, KeyPartitions partitions, long ownerIndex) {
-        return partitions.all().reversed().stream()
-                .flatMap(partition ->
-                        partition
-                                .reader()
-                                .event(
-                                        STREAM.partitionKey(),
-                                        id,
-                                        partitions.lastIndex(partition, ownerIndex))
-                                .stream())
-                .findFirst()
-                .map(found ->
-                        StandardCharsets.UTF_8
-                                .decode(found.entry().transaction().firstEvent().data())
-                                .toString());
+    private static io.ridgeline.api.v1.ParkedStream withError(
+            io.ridgeline.api.v1.ParkedStream parked, InternalStreamReader errors) {
+        return errors.find(idOf(parked.getOrdinal(), parked.getParkedMicros()))
+                .map(error -> StandardCharsets.UTF_8.decode(error.data()).toString())
+                .map(text -> parked.toBuilder().setError(text).build())
+                .orElse(parked);
     }
 }
