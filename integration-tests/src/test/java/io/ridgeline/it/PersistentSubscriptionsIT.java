@@ -233,6 +233,27 @@ class PersistentSubscriptionsIT {
     }
 
     @Test
+    void anEventThatEndsEachOfItsConsumersIsParked() {
+        append("deadly");
+        kurrent.createToAll("deadly", withPrefix("deadly").maxRetryCount(1).messageTimeoutInMs(0))
+                .join();
+        for (int consumers = 1; consumers <= 4; consumers++) {
+            int deliveries = consumers;
+            PersistentSubscription subscription =
+                    kurrent.subscribeToAll("deadly", new Consumer(_ -> "none")).join();
+            until(() -> assertThat(seen).hasSize(deliveries));
+            subscription.stop();
+        }
+
+        // The first two deaths only narrow down the suspects.
+        assertThat(seen).containsExactly("deadly@0/0", "deadly@0/0", "deadly@0/0", "deadly@0/1");
+        until(() ->
+                assertThat(client.groups().parked("deadly", "", 10).streams())
+                        .map(ParkedStream::stream)
+                        .containsExactly("deadly"));
+    }
+
+    @Test
     void aSilentConsumerGetsEventsAgainAndIsDroppedInTheEnd() {
         append("silent-1", "silent-2", "silent-3", "silent-4");
         kurrent.createToAll("silent", withPrefix("silent-").maxRetryCount(1).messageTimeoutInMs(50))

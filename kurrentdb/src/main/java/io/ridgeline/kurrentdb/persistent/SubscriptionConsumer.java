@@ -54,6 +54,7 @@ public final class SubscriptionConsumer {
     private int silentTimeouts;
 
     private boolean hasLeft;
+    private boolean hasAskedToStop;
 
     private SubscriptionConsumer(
             FrontCall call, ReadReq.Options options, SubscriptionSettings settings) {
@@ -110,14 +111,26 @@ public final class SubscriptionConsumer {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            if (events.isOpen()) {
-                send(ConsumeRequest.newBuilder().setAck(events.answer()));
-            }
-            member.halfClose();
-            // The end of the call follows the messages that are still queued.
-            member.request(Integer.MAX_VALUE);
+            leave();
             roomForRequest.release(Integer.MAX_VALUE / 2);
         }
+    }
+
+    /// A consumer that has not answered the first event of its batch may have died of that batch,
+    /// and the group learns this from a cancellation. Otherwise the answer brings the next consumer
+    /// closer to such an event.
+    private void leave() {
+        if (events.isOpen()) {
+            ConsumeRequest.Ack answer = events.answer();
+            if (answer.getHandled() == 0 && !answer.hasError() && !hasAskedToStop) {
+                member.cancel("the consumer has left without an answer", null);
+                return;
+            }
+            send(ConsumeRequest.newBuilder().setAck(answer));
+        }
+        member.halfClose();
+        // The end of the call follows the messages that are still queued.
+        member.request(Integer.MAX_VALUE);
     }
 
     private void step() throws InterruptedException {
@@ -205,7 +218,10 @@ public final class SubscriptionConsumer {
             case Skip -> Verdict.HANDLED;
             case Park -> Verdict.PARK;
             case Retry, Unknown, UNRECOGNIZED -> Verdict.RETRY;
-            case Stop -> throw settings.name().dropped("the consumer has asked to stop");
+            case Stop -> {
+                hasAskedToStop = true;
+                throw settings.name().dropped("the consumer has asked to stop");
+            }
         };
     }
 
