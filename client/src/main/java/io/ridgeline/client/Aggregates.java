@@ -21,8 +21,8 @@ import java.util.function.Function;
 ///
 /// The states that were used last stay in memory, so a command on one of them takes a single round
 /// trip. An outdated state does no harm: its append conflicts, and a refusal counts only after a
-/// linearizable read has found no newer events. The next command or load also notices an erasure,
-/// and reads the stream again. A trim or a skipped event is noticed by a load or a refusal, but not
+/// linearizable read has found no newer events. The next command or load also notices an erasure or
+/// a trim, and reads the stream again. A skipped event is noticed by a load or a refusal, but not
 /// by a command that appends. After a restore, call [#clearCache].
 ///
 /// Thread-safe; keep one for the whole application. Its commands on the same stream run one after
@@ -147,11 +147,15 @@ public final class Aggregates<S> {
                     if (e.outcome() == Outcome.UNKNOWN) {
                         throw e;
                     }
-                    // The other condition is that on the notices of erasures.
-                    seen =
-                            e.stream().equals(source.stream())
-                                    ? afterConflict(source, seen, e, attempt++)
-                                    : reloadAfterErasure(source, e.currentVersion() + 1);
+                    if (!e.stream().equals(source.stream())) {
+                        // The only other stream with a condition has the notices of erasures.
+                        seen = reloadAfterErasure(source, e.currentVersion() + 1);
+                    } else if (e.currentVersion() == seen.version()) {
+                        // A trim has deleted events of the state.
+                        seen = latest(source, seen);
+                    } else {
+                        seen = afterConflict(source, seen, e, attempt++);
+                    }
                 }
             }
             isLatest = true;
@@ -193,7 +197,7 @@ public final class Aggregates<S> {
                 client.append(source.stream())
                         .partitionKey(source.partitionKey())
                         .expect(Expect.version(seen.version()))
-                        .expectErasureNotices(seen.revision().erasureNotices());
+                        .expectRevision(seen.revision());
         Instant now = Instant.now();
         events.forEach(event ->
                 append.event(event.createdMicros() == null ? event.withCreated(now) : event));
@@ -254,9 +258,13 @@ public final class Aggregates<S> {
         while (history.hasNext()) {
             state = evolve.apply(state, history.next());
         }
+        // A state that is continued still includes the events that a trim has deleted since.
+        Revision revision =
+                known.version() < 0
+                        ? known.revision().withFirstVersion(history.trimmedEvents())
+                        : known.revision();
         KnownAggregate<S> read =
-                new KnownAggregate<>(
-                        new Aggregate<>(state, history.lastVersion()), known.revision());
+                new KnownAggregate<>(new Aggregate<>(state, history.lastVersion()), revision);
         cache.put(source, read);
         return read;
     }

@@ -56,6 +56,7 @@ public final class Append {
     private String traceparent = "";
     private long afterOrdinal;
     private long erasureNotices = -1;
+    private long firstVersion;
     private io.ridgeline.api.v1.@Nullable Trim trim;
 
     Append(RidgelineClient client, String stream) {
@@ -123,9 +124,10 @@ public final class Append {
         return this;
     }
 
-    /// Adds the condition that the first stream has a number of notices of erasures.
-    Append expectErasureNotices(long count) {
-        erasureNotices = count;
+    /// Adds the condition that the first stream has had no erasure or trim since a revision.
+    Append expectRevision(KnownAggregate.Revision revision) {
+        erasureNotices = revision.erasureNotices();
+        firstVersion = revision.firstVersion();
         return this;
     }
 
@@ -326,7 +328,7 @@ public final class Append {
             request.setTrim(trim);
         }
         if (erasureNotices >= 0) {
-            request.setErasureNotices(erasureNotices);
+            request.setErasureNotices(erasureNotices).setFirstVersion(firstVersion);
         }
         return request.build();
     }

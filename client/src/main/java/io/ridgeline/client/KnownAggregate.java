@@ -8,6 +8,10 @@ record KnownAggregate<S>(Aggregate<S> aggregate, Revision revision) {
     record Revision(long firstVersion, long erasureNotices, long skippedEvents) {
         static final Revision NONE = new Revision(0, 0, 0);
 
+        Revision withFirstVersion(long version) {
+            return new Revision(version, erasureNotices, skippedEvents);
+        }
+
         /// {@return the revision in some bounds} Older nodes tell only the first version.
         Revision updated(GetBoundsResponse bounds) {
             return bounds.hasErasureNotices()
@@ -15,7 +19,7 @@ record KnownAggregate<S>(Aggregate<S> aggregate, Revision revision) {
                             bounds.getFirstVersion(),
                             bounds.getErasureNotices(),
                             bounds.getSkippedEvents())
-                    : new Revision(bounds.getFirstVersion(), erasureNotices, skippedEvents);
+                    : withFirstVersion(bounds.getFirstVersion());
         }
     }
 

@@ -22,6 +22,7 @@ import io.ridgeline.engine.message.FromCoordinator.TransferConsent;
 import io.ridgeline.engine.message.Header;
 import io.ridgeline.engine.message.Message;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
+import io.ridgeline.engine.message.NodeMessage.ExecuteForward;
 import io.ridgeline.engine.message.NodeMessage.Heartbeat;
 import io.ridgeline.engine.message.NodeMessage.Phase;
 import io.ridgeline.engine.message.PartitionMessage;
@@ -40,13 +41,18 @@ import io.ridgeline.engine.message.ToCoordinator.ReplicateRefusal;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
 import io.ridgeline.engine.message.ToCoordinator.RoundAnswer;
 import io.ridgeline.engine.message.ToCoordinator.Superseded;
+import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.Expectation;
+import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.spi.Incarnation;
+import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.event.Ordinals;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
@@ -723,6 +729,56 @@ class PartitionReplicaTest {
                     0,
                     List.of(),
                     replica.answers::add);
+        }
+    }
+
+    @Nested
+    class AConditionOnTrims {
+        private final AppendCondition exact =
+                new StreamCondition(new StreamKey("key", "s"), new Expectation.ExactVersion(3));
+        private final AppendCondition whole =
+                new StreamCondition(new StreamKey("key", "s"), new Expectation.NotTrimmed(0));
+
+        private List<AppendCondition> forwardedTo(int version) {
+            DigestEntry claim =
+                    new DigestEntry(P, 0, EPOCH, Phase.COORDINATING, at(3, EPOCH), at(3, EPOCH));
+            replica.receive(
+                    A,
+                    new Heartbeat(
+                            1_000,
+                            B.startedAt(),
+                            0,
+                            new ProtocolVersions(1, version),
+                            0,
+                            true,
+                            List.of(claim)));
+            replica.turn();
+            replica.shard.onExecute(
+                    new ExecuteTransaction(
+                            P,
+                            SingleNode.one(77, "s"),
+                            List.of(exact, whole),
+                            replica.now + 5_000_000_000L,
+                            0,
+                            List.of(),
+                            replica.answers::add),
+                    replica.now);
+            replica.turn();
+            return replica.ports.takeSent().stream()
+                    .map(RecordingPorts.Sent::message)
+                    .filter(ExecuteForward.class::isInstance)
+                    .flatMap(each -> ((ExecuteForward) each).conditions().stream())
+                    .toList();
+        }
+
+        @Test
+        void isForwarded() {
+            assertThat(forwardedTo(Protocol.SAFE_DELETION)).containsExactly(exact, whole);
+        }
+
+        @Test
+        void isLeftOutForAnOlderCoordinator() {
+            assertThat(forwardedTo(Protocol.SAFE_DELETION - 1)).containsExactly(exact);
         }
     }
 

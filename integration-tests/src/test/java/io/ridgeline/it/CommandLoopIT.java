@@ -297,6 +297,34 @@ class CommandLoopIT {
         }
 
         @Test
+        void decideWithoutEventsThatWereTrimmedSinceTheyWereCached() {
+            addElsewhere(100);
+            addElsewhere(10);
+            Aggregates<Integer> lenient = sums(client).allowTrimmed().attemptsMax(1).build();
+            List.of(sums, lenient).forEach(each -> each.load(stream));
+            other.trim(stream).keepLast(1).send();
+
+            assertThatThrownBy(() -> sums.execute(stream, add(1)))
+                    .hasMessageContaining("a trim has deleted versions 0 to 0");
+            assertThat(lenient.execute(stream, add(1)).aggregate())
+                    .isEqualTo(new Aggregate<>(11, 2));
+        }
+
+        @Test
+        void readATrimmedStreamOnce() {
+            addElsewhere(100);
+            addElsewhere(10);
+            client.trim(stream).keepLast(1).send();
+            Aggregates<Integer> lenient = sums(client).allowTrimmed().build();
+
+            lenient.execute(stream, add(1));
+            lenient.execute(stream, add(1));
+            lenient.load(stream);
+
+            assertThat(evolved).containsExactly(1L, 2L, 3L);
+        }
+
+        @Test
         void refuseATrimmedStreamUnlessThatIsAllowed() {
             addElsewhere(1);
             addElsewhere(2);

@@ -7,6 +7,7 @@ import io.ridgeline.engine.query.QueryCursor;
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.engine.request.PartitionPosition;
 import io.ridgeline.engine.request.QueryCondition;
@@ -103,6 +104,15 @@ final class ConditionCheck {
     }
 
     private @Nullable AppendResult check(StreamCondition condition) {
+        if (condition.expect() instanceof Expectation.NotTrimmed(long version)) {
+            return log.ancestry().isTrimmed(condition.stream(), version)
+                    ? new AppendResult.VersionConflict(
+                            context.partition(),
+                            condition.stream(),
+                            condition.expect(),
+                            log.ancestry().lastVersion(condition.stream()))
+                    : null;
+        }
         long last = log.ancestry().lastVersion(condition.stream());
         boolean countsAsEmpty =
                 condition.expect().ignoresTrimmed()

@@ -11,11 +11,14 @@ import io.ridgeline.engine.message.NodeMessage.ExecuteForward;
 import io.ridgeline.engine.message.NodeMessage.ReadIndexAnswer;
 import io.ridgeline.engine.message.NodeMessage.ReadIndexForward;
 import io.ridgeline.engine.peer.PeerSet;
+import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
@@ -131,7 +134,7 @@ public final class Forwarding {
                         request.hops() + 1,
                         tried,
                         request.deadlineNanos() - clock.getAsLong(),
-                        request.conditions(),
+                        conditionsFor(request, to),
                         request.transaction(),
                         receiver.startedAt(),
                         request.step(),
@@ -153,6 +156,18 @@ public final class Forwarding {
             return false;
         }
         return true;
+    }
+
+    /// An older node would drop the frame with a condition on trims, which it ignores in the
+    /// requests of its own clients (X8).
+    private List<AppendCondition> conditionsFor(ExecuteTransaction request, NodeId to) {
+        ProtocolVersions spoken = peers.versionsOf(to);
+        return spoken != null && spoken.max() >= Protocol.SAFE_DELETION
+                ? request.conditions()
+                : request.conditions().stream()
+                        .filter(each ->
+                                !(each instanceof StreamCondition(_, Expectation.NotTrimmed _)))
+                        .toList();
     }
 
     /// Asks the coordinator up to where a read must see.

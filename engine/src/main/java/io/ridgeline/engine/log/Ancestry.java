@@ -159,6 +159,17 @@ public final class Ancestry {
         return false;
     }
 
+    /// {@return whether a trim has deleted a version} Only a stream with trims costs a read.
+    public boolean isTrimmed(StreamKey stream, long version) {
+        for (ReplicaLog each : logsOf(stream.partitionKey())) {
+            if (each.reader().mayHaveTrims()
+                    && each.storage().lastVersion(Trim.streamOf(stream)) >= 0) {
+                return firstVersion(stream) > version;
+            }
+        }
+        return false;
+    }
+
     /// {@return false if [#find] would find none of a transaction's events}
     boolean mayContainAny(Transaction transaction) {
         for (ReplicaLog each : logsOf(transaction.partitionKey())) {

@@ -52,6 +52,7 @@ final class NodeMessageCodec {
     private static final int EXACT = 3;
     private static final int EMPTY = 4;
     private static final int NOT_EMPTY = 5;
+    private static final int NOT_TRIMMED = 6;
 
     // An unknown kind of condition is refused, never ignored.
     private static final int STREAM_CONDITION = 1;
@@ -343,6 +344,10 @@ final class NodeMessageCodec {
             case Expectation.StreamExists _ -> out.u8(EXISTS);
             case Expectation.Empty _ -> out.u8(EMPTY);
             case Expectation.NotEmpty _ -> out.u8(NOT_EMPTY);
+            case Expectation.NotTrimmed(long version) -> {
+                out.u8(NOT_TRIMMED);
+                out.varint(version);
+            }
             case Expectation.ExactVersion(long version) -> {
                 out.u8(EXACT);
                 out.varint(version);
@@ -358,6 +363,7 @@ final class NodeMessageCodec {
             case EXISTS -> new Expectation.StreamExists();
             case EMPTY -> new Expectation.Empty();
             case NOT_EMPTY -> new Expectation.NotEmpty();
+            case NOT_TRIMMED -> new Expectation.NotTrimmed(in.size());
             case EXACT -> new Expectation.ExactVersion(in.size());
             default -> throw new MalformedDataException("expectation of kind " + kind);
         };

@@ -67,6 +67,15 @@ public sealed interface Expectation {
         }
     }
 
+    /// No trim has deleted this version, from 0, whatever the last one is. Unlike the others, it is
+    /// left out for a coordinator of an older release.
+    record NotTrimmed(long version) implements Expectation {
+        @Override
+        public boolean holdsFor(long lastVersion) {
+            return true;
+        }
+    }
+
     /// {@return the expectation that the next event gets a version}
     static Expectation nextVersion(long version) {
         return version == 0 ? new NoStream() : new ExactVersion(version - 1);

@@ -171,6 +171,7 @@ public final class AppendRefusals {
             case Expectation.StreamExists exists -> "exists";
             case Expectation.Empty _ -> "empty";
             case Expectation.NotEmpty _ -> "not-empty";
+            case Expectation.NotTrimmed kept -> "no trim of version " + kept.version();
             case Expectation.ExactVersion exact -> Long.toString(exact.version());
         };
     }

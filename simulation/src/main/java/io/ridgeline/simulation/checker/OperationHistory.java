@@ -2,6 +2,7 @@ package io.ridgeline.simulation.checker;
 
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.request.StreamVersions;
@@ -289,7 +290,8 @@ public final class OperationHistory {
         StreamCondition condition = new StreamCondition(conflict.stream(), conflict.expected());
         long until = lastIndexWithout(operation, chosenIndex);
         boolean held =
-                conflict.expected().ignoresTrimmed()
+                (conflict.expected().ignoresTrimmed()
+                                || conflict.expected() instanceof Expectation.NotTrimmed)
                         ? LongStream.rangeClosed(attempt.publishedIndex(), until)
                                 .allMatch(index -> new QueryModel(events).holds(condition, index))
                         : conflict.expected().holdsFor(version);

@@ -1,6 +1,7 @@
 package io.ridgeline.simulation.checker;
 
 import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.spi.event.Events;
@@ -83,18 +84,24 @@ public final class QueryModel {
 
     /// {@return whether a condition holds in the log up to an index}
     boolean holds(StreamCondition condition, long lastIndex) {
+        if (condition.expect() instanceof Expectation.NotTrimmed(long version)) {
+            return !isTrimmed(condition.stream(), version, lastIndex);
+        }
         long last = chosen.lastVersion(condition.stream(), lastIndex);
         boolean isEmpty =
                 condition.expect().ignoresTrimmed()
-                        && trimsOf(condition.stream(), lastIndex)
-                                .anyMatch(entry -> {
-                                    Trim trim = Trim.of(entry.transaction());
-                                    return last <= trim.lastVersion()
-                                            && chosen.lastVersion(trim.stream(), entry.index())
-                                                            - last
-                                                    >= Math.max(0, trim.keepLast());
-                                });
+                        && isTrimmed(condition.stream(), last, lastIndex);
         return condition.expect().holdsFor(isEmpty ? -1 : last);
+    }
+
+    private boolean isTrimmed(StreamKey stream, long version, long lastIndex) {
+        return trimsOf(stream, lastIndex)
+                .anyMatch(entry -> {
+                    Trim trim = Trim.of(entry.transaction());
+                    return version <= trim.lastVersion()
+                            && chosen.lastVersion(stream, entry.index()) - version
+                                    >= Math.max(0, trim.keepLast());
+                });
     }
 
     private Stream<Entry> trimsOf(StreamKey stream, long lastIndex) {

@@ -98,7 +98,11 @@ final class QueryScenarios {
                 scenario(
                         "X7: a stream is emptied and continued",
                         QueryScenarios::emptied,
-                        "EMPTY_IGNORES_TRIMMED"));
+                        "EMPTY_IGNORES_TRIMMED"),
+                scenario(
+                        "X8: a writer has cached a trimmed event",
+                        QueryScenarios::cachedAndTrimmed,
+                        "CONDITIONS_SEE_TRIMS"));
     }
 
     private static Scenario scenario(
@@ -333,6 +337,15 @@ final class QueryScenarios {
         expect(AppendResult.VersionConflict.class, node, event(notEmpty));
         write(node, event(empty));
         requireEverywhere(1);
+    }
+
+    private void cachedAndTrimmed() {
+        SimNode node = driver.otherThan(driver.startUpgraded());
+        AppendCondition whole = new StreamCondition(STREAM, new Expectation.NotTrimmed(0));
+        write(node, event(whole), event(whole), trim(0));
+        expect(AppendResult.VersionConflict.class, node, event(whole));
+        write(node, event(new StreamCondition(STREAM, new Expectation.NotTrimmed(1))));
+        requireEverywhere(2);
     }
 
     private Operation newTombstone() {

@@ -4,6 +4,7 @@ import static io.ridgeline.api.v1.AppendRequest.AFTER_ORDINAL_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.CONDITIONS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.ERASURE_NOTICES_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.EVENTS_FIELD_NUMBER;
+import static io.ridgeline.api.v1.AppendRequest.FIRST_VERSION_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.PARTITION_KEY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TIMEOUT_MILLIS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TRACEPARENT_FIELD_NUMBER;
@@ -150,6 +151,7 @@ public final class AppendRequestParser {
         String traceparent = "";
         long afterOrdinal = 0;
         Long erasureNotices = null;
+        Long firstVersion = null;
         for (int field = in.field(); field != 0; field = in.field()) {
             switch (field) {
                 case PARTITION_KEY_FIELD_NUMBER -> partitionKey = names.partitionKey();
@@ -178,6 +180,7 @@ public final class AppendRequestParser {
                 case TRACEPARENT_FIELD_NUMBER -> traceparent = parseTraceparent();
                 case AFTER_ORDINAL_FIELD_NUMBER -> afterOrdinal = in.number();
                 case ERASURE_NOTICES_FIELD_NUMBER -> erasureNotices = in.number();
+                case FIRST_VERSION_FIELD_NUMBER -> firstVersion = in.number();
                 default -> in.skip();
             }
         }
@@ -187,6 +190,10 @@ public final class AppendRequestParser {
         if (erasureNotices != null && !read.isEmpty()) {
             conditions = conditions == null ? new ConditionParser(in, names) : conditions;
             conditions.expectNotices(read.getFirst().stream(), erasureNotices);
+        }
+        if (firstVersion != null && !read.isEmpty() && !areParts) {
+            conditions = conditions == null ? new ConditionParser(in, names) : conditions;
+            conditions.expectNotTrimmed(read.getFirst().stream(), firstVersion);
         }
         Transaction transaction =
                 trim == null

@@ -103,6 +103,14 @@ final class ConditionParser {
                                 : new Expectation.ExactVersion(count - 1)));
     }
 
+    /// Adds the condition that no trim has deleted a version of a stream.
+    void expectNotTrimmed(String stream, long version) {
+        if (version < 0) {
+            throw invalid("first_version", "above 2^63");
+        }
+        expectations.add(new StreamExpectation(stream, new Expectation.NotTrimmed(version)));
+    }
+
     /// {@return all conditions, the cheap ones first}
     List<AppendCondition> conditions(String partitionKey) {
         if (keyHashes.stream().anyMatch(hash -> hash != KeyHashes.of(partitionKey))) {
