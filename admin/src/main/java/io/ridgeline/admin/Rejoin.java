@@ -39,6 +39,23 @@ public record Rejoin(
         return new Rejoin(node, partitions, exported, erasures, false);
     }
 
+    /// Passes on the events that the replicas have erased. The caller must store them durably,
+    /// because [#run] then deletes the replicas even if it cannot repeat the erasures.
+    public Rejoin exportErasures(Consumer<JsonFields> sink) {
+        erasures.events()
+                .forEach(each ->
+                        sink.accept(
+                                new JsonFields()
+                                        .put("partitionKey", each.partitionKey())
+                                        .put("id", each.id().toString())));
+        return new Rejoin(
+                node,
+                partitions,
+                events,
+                new UndoneErasures(erasures.events(), erasures.unread(), true),
+                false);
+    }
+
     /// Repeats the erasures of the replicas, and deletes them, also with events that were not
     /// exported.
     public Rejoin run(OperationContext context) {

@@ -3,6 +3,7 @@ package io.ridgeline.client;
 import io.ridgeline.api.v1.NodeErasure;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 
 /// The state of all erasures that were acknowledged before it was requested.
@@ -11,6 +12,9 @@ import java.util.List;
 /// @param nodes all nodes of the cluster, sorted by name
 /// @param outOfReach the places that Ridgeline cannot reach, for people
 public record ErasureReceipt(Instant time, List<NodeState> nodes, List<String> outOfReach) {
+    static final String UNCHECKED_SNAPSHOTS =
+            "the snapshots of Axon 4 and Pekko, which nodes of release 7dbb59c2 neither erase nor count: until the upgrade is finished, erase the stream CONTEXT-snapshots/ID, too";
+
     /// The progress of a node. This type may grow in later releases.
     public enum State {
         /// It has destroyed all erased content.
@@ -51,10 +55,14 @@ public record ErasureReceipt(Instant time, List<NodeState> nodes, List<String> o
     }
 
     static ErasureReceipt of(io.ridgeline.api.v1.ErasureReceipt message) {
+        List<String> outOfReach = new ArrayList<>(message.getOutOfReachList());
+        if (!message.getCoversSnapshots()) {
+            outOfReach.add(0, UNCHECKED_SNAPSHOTS);
+        }
         return new ErasureReceipt(
                 Instant.EPOCH.plus(message.getTimeMicros(), ChronoUnit.MICROS),
                 message.getNodesList().stream().map(ErasureReceipt::node).toList(),
-                message.getOutOfReachList());
+                outOfReach);
     }
 
     private static NodeState node(NodeErasure message) {

@@ -84,8 +84,24 @@ public final class Erasures {
     /// a recovery has undone.
     ///
     /// @param events with the [id][Erase#withId] of the erasure, or else newer events count, too
+    /// @throws RidgelineException with [ErrorCode#UPGRADE_REQUIRED] if an older node may have left
+    ///   snapshots, unless the selection [keeps them][Erase#keepingSnapshots]
     public boolean isFinished(Erase events) {
-        return preview(events).events() == 0 && receipt().isFinished();
+        if (preview(events).events() > 0) {
+            return false;
+        }
+        ErasureReceipt receipt = receipt();
+        if (!events.keepsSnapshots()
+                && receipt.outOfReach().contains(ErasureReceipt.UNCHECKED_SNAPSHOTS)) {
+            throw RidgelineException.of(
+                    Failure.of(
+                            ErrorCode.UPGRADE_REQUIRED,
+                            Outcome.NOTHING_HAPPENED,
+                            "cannot check "
+                                    + ErasureReceipt.UNCHECKED_SNAPSHOTS
+                                    + ", and check both selections with keepingSnapshots()"));
+        }
+        return receipt.isFinished();
     }
 
     /// {@return how far each node has got with all erasures so far} The role `operator` may ask,

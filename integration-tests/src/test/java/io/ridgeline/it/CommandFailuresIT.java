@@ -98,6 +98,8 @@ class CommandFailuresIT {
                     "bench --data",
                     "only a hint where to find a cluster of 'ridgeline dev'",
                     "partition rejoin --export",
+                    "needs a fenced replica",
+                    "partition rejoin --export-erasures",
                     "needs a fenced replica");
 
     private final Path folder = TestEnvironment.folder(CommandFailuresIT.class, "cluster");

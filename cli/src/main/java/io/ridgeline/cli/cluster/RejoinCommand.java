@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -50,19 +51,26 @@ final class RejoinCommand extends PartitionSubcommand {
                     "Delete these events without an export, for example if they cannot be read.")
     boolean discards;
 
+    @Option(
+            names = "--export-erasures",
+            paramLabel = "FILE",
+            description =
+                    "A new file for the keys and ids of the events that only this node has erased. Lets it rejoin although these erasures cannot be repeated first.")
+    @Nullable Path erasuresFile;
+
     @Override
     int run(OperationContext context) throws IOException {
         List<Integer> named = numbers(partitions, all);
         if (!dryRun && discards == (file != null)) {
             throw usage("use either --export FILE or --discard-events");
         }
-        Rejoin plan = Rejoin.plan(context, node, named);
+        Rejoin plan = saveErasures(Rejoin.plan(context, node, named));
         if (dryRun) {
             print("", plan.export(context, _ -> {}));
         } else if (file == null) {
             print("rejoined", plan.run(context));
         } else {
-            Rejoin done = save(context, plan, file).run(context);
+            Rejoin done = save(file, lines -> plan.export(context, lines::event)).run(context);
             print(
                     "rejoined",
                     "%s; %,d events that only it had are in %s"
@@ -72,15 +80,21 @@ final class RejoinCommand extends PartitionSubcommand {
         return 0;
     }
 
+    private Rejoin saveErasures(Rejoin plan) throws IOException {
+        return dryRun || erasuresFile == null
+                ? plan
+                : save(erasuresFile, lines -> plan.exportErasures(lines::print));
+    }
+
     /// The file will be the last copy, so it never replaces another export, and is synced.
-    private Rejoin save(OperationContext context, Rejoin plan, Path path) throws IOException {
+    private Rejoin save(Path path, Function<JsonLines, Rejoin> export) throws IOException {
         try (FileChannel channel =
                         FileChannel.open(
                                 path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
                 FileChannel folder = FileChannel.open(path.toAbsolutePath().resolveSibling("."))) {
             JsonLines lines = new JsonLines(Channels.newOutputStream(channel));
             try {
-                return plan.export(context, lines::event);
+                return export.apply(lines);
             } finally {
                 lines.flush();
                 channel.force(true);

@@ -1,7 +1,9 @@
 package io.ridgeline.client.fake;
 
 import com.google.protobuf.Message;
+import io.grpc.BindableService;
 import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResult;
@@ -72,6 +74,7 @@ public final class FakeServer implements AutoCloseable {
     private volatile ErrorCode unreadableAs = ErrorCode.NOT_READY;
     private final List<Runnable> held = new ArrayList<>();
     private boolean holding;
+    private final List<ServerServiceDefinition> services = new ArrayList<>();
     private final InetAddress host;
     private final int port;
     private Server server;
@@ -97,6 +100,7 @@ public final class FakeServer implements AutoCloseable {
             return NettyServerBuilder.forAddress(new InetSocketAddress(host, onPort))
                     .addService(new FakeEventStore(this))
                     .addService(new FakeAdmin(this))
+                    .addServices(services)
                     .intercept(new ClusterIdInterceptor(this))
                     .intercept(FakeMerge.localOnlyInterceptor())
                     .maxInboundMessageSize(16 * 1024 * 1024)
@@ -336,6 +340,13 @@ public final class FakeServer implements AutoCloseable {
             }
         }
         answer.run();
+    }
+
+    /// Adds a service, or replaces the one of the same name. Restarts the server.
+    public void serve(BindableService service) {
+        services.add(service.bindService());
+        stop();
+        restart();
     }
 
     /// Stops the server and breaks its connections.

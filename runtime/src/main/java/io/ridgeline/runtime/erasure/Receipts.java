@@ -3,6 +3,7 @@ package io.ridgeline.runtime.erasure;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.ErasureReceipt;
 import io.ridgeline.api.v1.NodeErasure;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.cluster.PeerMessageType;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.context.PeerRequests;
@@ -45,7 +46,7 @@ final class Receipts {
                     "the names of streams, partition keys and types, and the ids, times and lengths of events",
                     "ids that are derived from content and confirm a guess of it, as those of 'ridgeline import' without --id-secret-file",
                     "for an erasure by tag, events that were trimmed before: erase those by stream or key, or with 'ridgeline backup scrub --tag'",
-                    "snapshots that were stored after the erasure, or under another context than their events",
+                    "snapshots that were stored after the erasure or under another context than their events, or whose events a node of release 7dbb59c2 has erased",
                     "free blocks of file systems and disks, snapshots of them, and swap space",
                     "PostgreSQL's WAL, its free space, and its own backups and standbys",
                     "the data folders of nodes that were removed while they were down",
@@ -127,10 +128,15 @@ final class Receipts {
                         .toList();
         return ErasureReceipt.newBuilder()
                 .setTimeMicros(nowMicros)
+                .setCoversSnapshots(logs.stream().allMatch(Receipts::isUpgraded))
                 .addAllNodes(answers.stream().map(CompletableFuture::join).toList())
                 .addAllOutOfReach(recoveries(logs))
                 .addAllOutOfReach(OUT_OF_REACH)
                 .build();
+    }
+
+    private static boolean isUpgraded(LogView log) {
+        return log.hasEnded() || log.partition().published().logVersion() >= Protocol.SAFE_DELETION;
     }
 
     private static List<String> recoveries(List<LogView> logs) {
