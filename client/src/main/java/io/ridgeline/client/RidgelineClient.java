@@ -353,6 +353,20 @@ public final class RidgelineClient implements AutoCloseable {
         return new StreamLister(this::listStreams, request).page(pageToken);
     }
 
+    /// {@return the streams that have a tombstone and never had an event, which [#streams] lacks}
+    /// The nodes read all their logs for this. Needs the role `operator` or `admin`.
+    ///
+    /// @throws RidgelineException with [ErrorCode#UPGRADE_REQUIRED] if an older node answers
+    public List<Source.OneStream> unwrittenTombstones() {
+        return StreamLister.unwrittenTombstones(this::listStreams)
+                .orElseThrow(() ->
+                        RidgelineException.of(
+                                Failure.of(
+                                        ErrorCode.UPGRADE_REQUIRED,
+                                        Outcome.NOTHING_HAPPENED,
+                                        "a node cannot list the tombstones of streams that never had an event; upgrade it")));
+    }
+
     /// Looks up a stream whose partition key is its name, without a search. Needs the role
     /// `operator` or `admin`.
     ///

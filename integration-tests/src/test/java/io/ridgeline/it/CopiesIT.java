@@ -140,8 +140,14 @@ class CopiesIT {
     }
 
     @Test
-    void aRestoreSaysThatRetentionIsPaused() {
+    void aRestoreSaysWhetherRetentionIsPaused() {
         assertThat(restored).contains("retention is paused until 'ridgeline retention resume'");
+
+        assertThat(target.retention().resume()).isNotEmpty();
+        Outcome repeated = run(targetNode, "restore", backups, position);
+
+        assertThat(repeated.out()).contains("restored").doesNotContain("is paused");
+        assertThat(repeated.err()).contains("retention is not paused");
     }
 
     @Test
@@ -207,7 +213,7 @@ class CopiesIT {
     }
 
     @Test
-    void aScrubByTagErasesSnapshotsUnlessItIsToKeepThem() {
+    void aScrubByTagErasesSnapshotsOnlyWithConsent() {
         Path saved = folder.resolve("entities");
         List<String> carts = List.of("spared", "forgotten");
         for (String cart : carts) {
@@ -229,7 +235,21 @@ class CopiesIT {
                 saved.toString(),
                 "--tag=cart=spared",
                 "--keep-snapshots");
-        good(sourceNode, "backup", "scrub", saved.toString(), "--tag=cart=forgotten");
+        assertThat(
+                        run(sourceNode, "backup", "scrub", saved.toString(), "--tag=cart=forgotten")
+                                .err())
+                .contains("add --yes to erase 1 snapshots", "--keep-snapshots");
+        assertThat(
+                        run(
+                                        sourceNode,
+                                        "backup",
+                                        "scrub",
+                                        saved.toString(),
+                                        "--tag=cart=forgotten",
+                                        "--dry-run")
+                                .err())
+                .contains("would erase 1 snapshots");
+        good(sourceNode, "backup", "scrub", saved.toString(), "--tag=cart=forgotten", "--yes");
 
         assertThat(ByteSearch.inBackups(saved, "BOUGHT")).isEmpty();
         assertThat(carts)
@@ -283,6 +303,8 @@ class CopiesIT {
         source.trim("copy-2").keepLast(1).send();
         source.trim("copy-3").keepLast(0).send();
         source.trim("copy-4").tombstone().send();
+        source.trim("copy-unwritten").partitionKey("other").tombstone().send();
+        source.trim("copy-open").keepLast(0).send();
         source.erasures().erase(Erase.stream("copy-5"));
         good(targetNode, "import", export("copy-"), "--exact", "--dry-run");
         assertThat(describe(target, "copy-")).isEmpty();
@@ -292,6 +314,10 @@ class CopiesIT {
             assertThat(describe(target, "copy-")).isNotEmpty().isEqualTo(describe(source, "copy-"));
             assertThat(target.range("copy-3", "")).isEqualTo(source.range("copy-3", ""));
             assertThat(target.isDeleted("copy-4", "")).isTrue();
+            assertThat(target.isDeleted("copy-unwritten", "other")).isTrue();
+            assertThat(target.range("copy-unwritten", "other").lastVersion()).isEqualTo(-1);
+            assertThat(target.range("copy-4", "")).isEqualTo(source.range("copy-4", ""));
+            assertThat(target.isDeleted("copy-open", "")).isFalse();
             source.erasures().erase(Erase.stream("copy-0"));
             source.append("copy-0").event("Later", "{}").send();
         }

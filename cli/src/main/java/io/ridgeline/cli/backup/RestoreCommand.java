@@ -82,6 +82,7 @@ public final class RestoreCommand extends BackupSubcommand {
         RestorePlan plan = plan(chain);
         IncompleteTransactions cut;
         CommandTally tally;
+        boolean isPaused;
         Optional<UserRestore> users = UserRestore.of(chain);
         if (addsUsers && users.isEmpty()) {
             throw chain.notFound(
@@ -90,6 +91,8 @@ public final class RestoreCommand extends BackupSubcommand {
         try (RidgelineClient client = server.connectPatiently(terminal())) {
             // An unfit cluster is refused before all files are read.
             new Restorer(client, plan).check();
+            RetentionPause pause = new RetentionPause(client, terminal());
+            isPaused = pause.isSupported();
             if (addsUsers) {
                 users = users.map(all -> all.missingIn(client.users()));
             }
@@ -103,6 +106,7 @@ public final class RestoreCommand extends BackupSubcommand {
                 progress.printing(() -> consent.require(tally, terminal()));
                 new Restorer(client, plan).restore(counter(progress));
                 progress.close();
+                isPaused = isPaused && pause.isConfirmed();
                 repeatErasures(client, checked.gaps().erasedLater());
                 if (addsUsers) {
                     consent.require(users.orElseThrow().addTo(client.users()), terminal());
@@ -118,7 +122,7 @@ public final class RestoreCommand extends BackupSubcommand {
                                         BackupException.Code.BACKUP_DAMAGED.name(),
                                         path
                                                 + " is damaged, but other backups have its events; run 'ridgeline backup verify'"));
-        print(plan, tally, cut, users);
+        print(plan, tally, cut, users, isPaused);
         if (dryRun) {
             terminal().flush();
             consent.require(tally, terminal());
@@ -174,7 +178,8 @@ public final class RestoreCommand extends BackupSubcommand {
             RestorePlan plan,
             CommandTally tally,
             IncompleteTransactions cut,
-            Optional<UserRestore> users) {
+            Optional<UserRestore> users,
+            boolean isPaused) {
         if (common.json) {
             JsonFields fields = new JsonFields();
             fields.put("restored", !dryRun);
@@ -186,7 +191,7 @@ public final class RestoreCommand extends BackupSubcommand {
             fields.put(
                     "users",
                     users.filter(_ -> addsUsers).map(UserRestore::names).orElse(List.of()));
-            fields.put("retentionPaused", !dryRun);
+            fields.put("retentionPaused", !dryRun && isPaused);
             fields.putAll(tally.fields());
             printJson(fields);
         } else {
@@ -206,9 +211,11 @@ public final class RestoreCommand extends BackupSubcommand {
             cut.print(terminal());
             users.filter(each -> addsUsers || !each.users().isEmpty())
                     .ifPresent(each -> printLine(describe(each)));
-            printLine(
-                    "retention %s paused until 'ridgeline retention resume'; check the rules and the consumer groups first"
-                            .formatted(dryRun ? "would be" : "is"));
+            if (isPaused) {
+                printLine(
+                        "retention %s paused until 'ridgeline retention resume'; check the rules and the consumer groups first"
+                                .formatted(dryRun ? "would be" : "is"));
+            }
         }
     }
 

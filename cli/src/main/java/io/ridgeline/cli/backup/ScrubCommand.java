@@ -65,6 +65,9 @@ final class ScrubCommand extends BackupSubcommand {
                     "With --tag: do not erase the snapshots that Axon and Pekko keep of the affected streams.")
     boolean keepsSnapshots;
 
+    @Option(names = "--yes", description = "With --tag: erase these snapshots without asking.")
+    boolean yes;
+
     @Option(
             names = "--delete-versions",
             description =
@@ -93,6 +96,11 @@ final class ScrubCommand extends BackupSubcommand {
             BackupWriter.requireSameCluster(
                     folder, new BackupChain(folder).newest(), client.backups().point(0));
             tagged.search(folder, tag, client);
+            if (!keepsSnapshots) {
+                tagged.describeSnapshots(client)
+                        .ifPresent(
+                                snapshots -> progress.printing(() -> confirmErasureOf(snapshots)));
+            }
         }
         if (client != null && !dryRun) {
             tagged.erase(client, keepsSnapshots);
@@ -129,6 +137,18 @@ final class ScrubCommand extends BackupSubcommand {
                                 .toList());
         consent.require(tally, terminal());
         print(chain.newest(), erasures.known().events(), result, tally);
+    }
+
+    private void confirmErasureOf(String snapshots) {
+        String action =
+                "erase "
+                        + snapshots
+                        + " of Axon or Pekko in the cluster, which may be the only state of their entities (--keep-snapshots keeps them)";
+        if (dryRun) {
+            terminal().warn("SNAPSHOTS_AFFECTED", "would " + action);
+        } else if (!yes) {
+            requireConsent(action, "nothing was changed");
+        }
     }
 
     /// {@return the problem if the store keeps earlier versions of the files}

@@ -14,6 +14,7 @@ import io.ridgeline.spi.event.Transaction;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// The events with a tag that a folder has, and that the cluster does not show any more. An erasure
@@ -64,9 +65,25 @@ final class TaggedRemains {
 
     /// Erases them in the cluster, whose other replicas may still have their content.
     void erase(RidgelineClient client, boolean keepsSnapshots) {
-        Erase events = Erase.events(found.stream().map(Found::event).toList());
         EraseResult _ =
-                client.erasures().erase(keepsSnapshots ? events.keepingSnapshots() : events);
+                client.erasures()
+                        .erase(keepsSnapshots ? selection().keepingSnapshots() : selection());
+    }
+
+    /// {@return the adapters' snapshots that would go with them, for people; empty if there are
+    /// none}
+    Optional<String> describeSnapshots(RidgelineClient client) {
+        EraseResult without = client.erasures().preview(selection().keepingSnapshots());
+        EraseResult with = client.erasures().preview(selection());
+        long count = with.events() - without.events();
+        if (with.isLowerBound() || without.isLowerBound()) {
+            return Optional.of("any snapshots");
+        }
+        return count > 0 ? Optional.of("%,d snapshots".formatted(count)) : Optional.empty();
+    }
+
+    private Erase selection() {
+        return Erase.events(found.stream().map(Found::event).toList());
     }
 
     /// Adds them to the erasures of a scrub. The cluster has no record of those that a recovery has

@@ -5,9 +5,11 @@ import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.admin.json.JsonLines;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.output.Progress;
+import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamPage;
 import io.ridgeline.spi.storage.Condition;
@@ -30,7 +32,7 @@ public final class ExportCommand extends ClientCommand {
         JsonLines lines = new JsonLines(terminal().out());
         try (RidgelineClient client = connect();
                 Progress progress = Progress.start(terminal(), !common.json, "events exported")) {
-            List<JsonFields> tombstones = new ArrayList<>();
+            List<JsonFields> tombstones = new ArrayList<>(unwrittenTombstones(client));
             String token = "";
             do {
                 StreamPage page = client.streams("", token, PAGE_STREAMS);
@@ -61,6 +63,20 @@ public final class ExportCommand extends ClientCommand {
         return 0;
     }
 
+    private List<JsonFields> unwrittenTombstones(RidgelineClient client) {
+        try {
+            return client.unwrittenTombstones().stream()
+                    .map(each -> end(each.stream(), each.partitionKey(), -1, InputEvent.TOMBSTONE))
+                    .toList();
+        } catch (RidgelineException e) {
+            if (e.code() != ErrorCode.UPGRADE_REQUIRED) {
+                throw e;
+            }
+            terminal().warn(e.code().name(), "tombstones may be missing: " + e.getMessage());
+            return List.of();
+        }
+    }
+
     /// {@return the number of placeholders of lost events, which belong to no stream of a client}
     private static long printEvents(RidgelineClient client, JsonLines lines, Progress progress) {
         long lost = 0;
@@ -79,10 +95,14 @@ public final class ExportCommand extends ClientCommand {
     }
 
     private static JsonFields end(StreamPage.Summary stream, String type) {
+        return end(stream.stream(), stream.partitionKey(), stream.lastVersion(), type);
+    }
+
+    private static JsonFields end(String stream, String partitionKey, long version, String type) {
         return new JsonFields()
-                .put("stream", stream.stream())
-                .put("version", stream.lastVersion())
+                .put("stream", stream)
+                .put("version", version)
                 .put("type", type)
-                .put("partitionKey", stream.partitionKey());
+                .put("partitionKey", partitionKey);
     }
 }

@@ -172,7 +172,9 @@ public final class Importer {
 
     private void take(InputEvent line) throws InterruptedException {
         String type = line.event().type();
-        if (line.version() < 0 && (settings.isExact() || InputEvent.isEndType(type))) {
+        // A stream can get a tombstone before its first event.
+        long versionMin = type.equals(InputEvent.TOMBSTONE) ? -1 : 0;
+        if (line.version() < versionMin && (settings.isExact() || InputEvent.isEndType(type))) {
             events++;
             refuse(
                     new InputException(

@@ -4,13 +4,17 @@ import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.StreamName;
 import io.ridgeline.api.v1.StreamSummary;
+import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamPage;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -58,6 +62,29 @@ public final class StreamLister {
                         .setStream(text(parts.group(2)))
                         .setPartitionKey(text(parts.group(3)))
                         .build());
+    }
+
+    /// {@return all streams that have only a tombstone; no list if a node cannot find them}
+    ///
+    /// @param anyNode sends a request to a node that accepts it
+    public static Optional<List<Source.OneStream>> unwrittenTombstones(
+            Function<ListStreamsRequest, ListStreamsResponse> anyNode) {
+        Set<Source.OneStream> streams = new LinkedHashSet<>();
+        ListStreamsRequest.Builder next =
+                ListStreamsRequest.newBuilder().setUnwrittenTombstones(true);
+        do {
+            ListStreamsResponse page = anyNode.apply(next.build());
+            if (!page.getUnwrittenTombstones()) {
+                return Optional.empty();
+            }
+            page.getStreamsList()
+                    .forEach(each ->
+                            streams.add(
+                                    new Source.OneStream(
+                                            each.getStream(), each.getPartitionKey())));
+            next.setPageToken(page.getNextPageToken());
+        } while (!next.getPageToken().isEmpty());
+        return Optional.of(List.copyOf(streams));
     }
 
     private StreamPage byName(String token, StreamName after) {

@@ -72,11 +72,7 @@ final class ListedStreams {
 
     private void add(Partition owner, StreamKey stream, Entry last, long firstVersion) {
         addWork(last.lengthBytes());
-        StreamSummary.Builder summary =
-                StreamSummary.newBuilder()
-                        .setStream(stream.stream())
-                        .setPartitionKey(stream.partitionKey())
-                        .setPartition(owner.id().value());
+        StreamSummary.Builder summary = summaryOf(owner, stream);
         int place = last.transaction().streams().indexOf(stream);
         Events event = last.transaction().events();
         while (event.next()) {
@@ -87,5 +83,19 @@ final class ListedStreams {
             }
         }
         response.addStreams(summary);
+    }
+
+    /// Adds a stream if it has never had an event. Blocks on the storage.
+    void addIfUnwritten(KeyPartitions ofKey, StreamKey stream) {
+        if (ofKey.nextVersion(stream, ofKey.owner().published().watermark().index()) == 0) {
+            response.addStreams(summaryOf(ofKey.owner(), stream));
+        }
+    }
+
+    private static StreamSummary.Builder summaryOf(Partition owner, StreamKey stream) {
+        return StreamSummary.newBuilder()
+                .setStream(stream.stream())
+                .setPartitionKey(stream.partitionKey())
+                .setPartition(owner.id().value());
     }
 }

@@ -18,6 +18,7 @@ import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import java.util.List;
@@ -106,6 +107,10 @@ public final class StreamListing {
     /// @throws RefusedException if the token is not valid, or if this node cannot read its
     ///   partition
     public ListStreamsResponse read(PartitionTable partitions, Addresses addresses) {
+        if (request.getUnwrittenTombstones()) {
+            page.response().setUnwrittenTombstones(true);
+            return scan(partitions, addresses);
+        }
         if (request.getWholeName()) {
             return lookUp(partitions, addresses);
         }
@@ -219,12 +224,7 @@ public final class StreamListing {
                 Transaction transaction = entry.transaction();
                 Events event = transaction.events();
                 while (event.next()) {
-                    if (event.version() == 0
-                            && !transaction.isTrim()
-                            && event.sequence() >= next
-                            && event.stream().startsWith(request.getPrefix())
-                            && !InternalStreams.isUnlisted(event.stream())
-                            && access.canSee(event)) {
+                    if (event.sequence() >= next && isCandidate(transaction, event)) {
                         List<Partition> ofKey =
                                 partitions.allOfSlot(Slots.slotOf(transaction.partitionKey()));
                         if (!ofKey.contains(owner)) {
@@ -233,9 +233,10 @@ public final class StreamListing {
                         if (page.isFull()) {
                             return OptionalLong.of(event.sequence());
                         }
-                        page.add(
+                        add(
                                 new KeyPartitions(ofKey.subList(0, ofKey.indexOf(owner) + 1)),
-                                transaction.streams().get(event.streamPlace()));
+                                transaction,
+                                event);
                         if (page.hasWorkedEnough()) {
                             return OptionalLong.of(event.sequence() + 1);
                         }
@@ -248,6 +249,29 @@ public final class StreamListing {
             }
         }
         return OptionalLong.empty();
+    }
+
+    private boolean isCandidate(Transaction transaction, Events event) {
+        if (!request.getUnwrittenTombstones()) {
+            return event.version() == 0 && !transaction.isTrim() && isWanted(event.stream());
+        }
+        return transaction.isTrim()
+                && Trim.of(transaction).isTombstone()
+                && isWanted(Trim.of(transaction).stream().stream());
+    }
+
+    private boolean isWanted(String stream) {
+        return stream.startsWith(request.getPrefix())
+                && !InternalStreams.isUnlisted(stream)
+                && access.canSee(stream);
+    }
+
+    private void add(KeyPartitions ofKey, Transaction transaction, Events event) {
+        if (request.getUnwrittenTombstones()) {
+            page.addIfUnwritten(ofKey, Trim.of(transaction).stream());
+        } else {
+            page.add(ofKey, transaction.streams().get(event.streamPlace()));
+        }
     }
 
     /// Confirmed entries are missing only if the replica has just been deleted for a rebuild.
