@@ -126,6 +126,7 @@ class FullDiskProperties {
         forSeeds(seed -> {
             Workload workload = Workload.withSegments(seed, SEGMENT_BYTES).withLargeEvents();
             workload.startNode();
+            workload.run(60);
             workload.disk.advance(2_000_000_000L);
             assertThat(workload.hasRoomForEvents()).isTrue();
 
