@@ -1,11 +1,14 @@
 package io.ridgeline.runtime.erasure;
 
 import io.ridgeline.api.v1.EraseRequest;
+import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /// One call of `Erase`: erases or counts the selected events, and those that are derived from them.
@@ -19,6 +22,9 @@ final class EraseCall {
 
     /// A stream can be in several pages and partitions, but its snapshots must count once.
     private final Set<StreamKey> countedSnapshots = new HashSet<>();
+
+    /// The same for the snapshots beyond the cut.
+    private final Set<StreamKey> countedLaterSnapshots = new HashSet<>();
 
     /// @param logs those of all partitions
     EraseCall(
@@ -42,7 +48,7 @@ final class EraseCall {
                         log -> {
                             if (!tally.stopIfLate()) {
                                 PartitionEraser eraser = erasers.apply(log);
-                                new Matches(log, cut)
+                                new Matches(log, cut::covers)
                                         .forEach(
                                                 selector,
                                                 page -> {
@@ -65,16 +71,28 @@ final class EraseCall {
         if (request.getKeepSnapshots()) {
             return;
         }
-        Selector snapshots = new DerivedEvents(logs).snapshotsOf(page.touched(), countedSnapshots);
+        eraseSnapshots(page.touched(), cut::covers, countedSnapshots);
+        // Events that an earlier call has left intact may be in the snapshots since then.
+        eraseSnapshots(
+                page.streams(),
+                (partition, transaction) -> !cut.covers(partition, transaction),
+                countedLaterSnapshots);
+    }
+
+    private void eraseSnapshots(
+            Set<StreamKey> streams,
+            BiPredicate<PartitionId, Transaction> isCovered,
+            Set<StreamKey> counted) {
+        Selector snapshots = new DerivedEvents(logs).snapshotsOf(streams, counted);
         for (LogView log : snapshots.among(logs)) {
             PartitionEraser eraser = erasers.apply(log);
-            new Matches(log, cut)
+            new Matches(log, isCovered)
                     .forEach(
                             snapshots,
                             found -> {
                                 erase(eraser, found);
                                 tally.add(found.events().size(), found.streams());
-                                countedSnapshots.addAll(found.streams());
+                                counted.addAll(found.streams());
                             },
                             () -> false);
         }
@@ -94,7 +112,7 @@ final class EraseCall {
         AtomicLong events = new AtomicLong();
         for (LogView log : selector.among(logs)) {
             PartitionEraser eraser = erasers.apply(log);
-            new Matches(log, RequestCut.NONE)
+            new Matches(log, RequestCut.NONE::covers)
                     .forEach(
                             selector,
                             page -> {

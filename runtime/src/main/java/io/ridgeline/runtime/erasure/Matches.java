@@ -1,14 +1,17 @@
 package io.ridgeline.runtime.erasure;
 
+import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Collects the selected events of one log, for one record of an erasure at a time. For one thread.
 final class Matches {
     private final LogView log;
-    private final RequestCut cut;
+    private final BiPredicate<PartitionId, Transaction> isCovered;
     private Page page = new Page();
 
     /// Read when the first erased event is found.
@@ -31,9 +34,9 @@ final class Matches {
         }
     }
 
-    Matches(LogView log, RequestCut cut) {
+    Matches(LogView log, BiPredicate<PartitionId, Transaction> isCovered) {
         this.log = log;
-        this.cut = cut;
+        this.isCovered = isCovered;
     }
 
     /// Passes on the matches. Blocks.
@@ -43,7 +46,7 @@ final class Matches {
         selector.search(
                 log,
                 (transaction, event) -> {
-                    if (cut.covers(log.partition().id(), transaction)) {
+                    if (isCovered.test(log.partition().id(), transaction)) {
                         add(transaction.streams().get(event.streamPlace()), event);
                     }
                     if (Math.max(page.events.size(), page.touched.size()) < Erasure.EVENTS_MAX) {
