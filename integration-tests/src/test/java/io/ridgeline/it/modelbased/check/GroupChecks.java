@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
 import io.ridgeline.it.modelbased.expected.Event;
 import io.ridgeline.it.modelbased.expected.GroupProgress;
 import io.ridgeline.it.modelbased.expected.ShownEvent;
 import io.ridgeline.it.modelbased.expected.StreamId;
 import io.ridgeline.it.modelbased.front.Front;
+import io.ridgeline.it.modelbased.front.JavaFront;
 import io.ridgeline.it.modelbased.front.Member;
 import io.ridgeline.it.modelbased.front.Patience;
 import java.util.LinkedHashMap;
@@ -35,11 +37,25 @@ public record GroupChecks(RidgelineClient client, GroupProgress group) {
                                             ? GroupStatus.State.PAUSED
                                             : GroupStatus.State.STOPPED);
             long waiting = group.waiting().size();
-            // The number of notices for an erasure is not specified.
             assertThat(status.lagEvents().orElse(-1))
                     .as("the lag of %s, which waits for %s", group, group.waiting())
-                    .isBetween(waiting, group.definition().hasNotices() ? Long.MAX_VALUE : waiting);
+                    .isBetween(waiting, waiting + storedNotices());
         });
+    }
+
+    /// {@return the number of notices that the group selects} They are counted in the cluster,
+    /// since the number for an erasure is not specified.
+    private long storedNotices() {
+        if (!group.definition().hasNotices()) {
+            return 0;
+        }
+        return JavaFront.list(client.read(Source.all()).ordered().erasureNotices()).stream()
+                .filter(ShownEvent::isNotice)
+                .map(ShownEvent::stream)
+                .map(stream ->
+                        new StreamId(stream.key(), stream.name().replace("$erased/", "")).subject())
+                .filter(group.definition()::covers)
+                .count();
     }
 
     private void parked() {

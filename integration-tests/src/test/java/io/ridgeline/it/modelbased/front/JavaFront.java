@@ -126,6 +126,11 @@ public record JavaFront(RidgelineClient client) implements Front {
 
     @Override
     public void erase(Erasure erasure) {
+        client.erasures().erase(selection(erasure));
+    }
+
+    /// {@return an erasure in the client's form}
+    public static Erase selection(Erasure erasure) {
         Erase erase =
                 switch (erasure.kind()) {
                     case STREAM -> Erase.stream(erasure.value());
@@ -133,7 +138,7 @@ public record JavaFront(RidgelineClient client) implements Front {
                     case TAG -> Erase.tag(Event.TAG, erasure.value());
                     case EVENT -> Erase.event(UUID.fromString(erasure.value()));
                 };
-        client.erasures().erase(erasure.key().isEmpty() ? erase : erase.underKey(erasure.key()));
+        return erasure.key().isEmpty() ? erase : erase.underKey(erasure.key());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.ridgeline.it.modelbased.step;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.Group;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
@@ -11,12 +12,17 @@ import io.ridgeline.it.modelbased.expected.Erasure;
 import io.ridgeline.it.modelbased.expected.Event;
 import io.ridgeline.it.modelbased.expected.GroupDefinition;
 import io.ridgeline.it.modelbased.expected.StreamId;
+import io.ridgeline.it.modelbased.front.JavaFront;
 import io.ridgeline.it.modelbased.front.Member;
 import io.ridgeline.it.modelbased.front.Patience;
+import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 
 /// The commands that delete or hide events.
 final class DeletionSteps {
+    private static final int DRAFTS_PER_STREAM = 30;
+
     private DeletionSteps() {}
 
     static void trim(Run run) {
@@ -55,11 +61,43 @@ final class DeletionSteps {
     }
 
     static void erase(Run run) {
-        erase(run, chooseErasure(run));
+        Erasure erasure = chooseErasure(run);
+        if (run.choices().oneIn(4)) {
+            eraseAndRepeat(run, erasure);
+            return;
+        }
+        erase(run, erasure);
         // Otherwise, the next steps meet an erasure that is under way.
         if (!run.choices().oneIn(3)) {
             awaitReceipt(run);
         }
+    }
+
+    /// A repeat with the same id keeps a later event, and is finished in spite of it.
+    private static void eraseAndRepeat(Run run, Erasure erasure) {
+        Erase request = JavaFront.selection(erasure).withId(UUID.randomUUID().toString());
+        run.note("erase " + erasure + " with an id");
+        run.client().erasures().erase(request);
+        onErased(run, erasure);
+        RetentionSteps.settle(run);
+
+        // Tags are random, and no draft matches an erased id or a stream with a tombstone.
+        Collections.nCopies(DRAFTS_PER_STREAM, Draft.openStreams(run)).stream()
+                .flatMap(List::stream)
+                .map(stream -> new Draft(run).add(stream))
+                .filter(draft -> erasure.selects(draft.events().getFirst()))
+                .findFirst()
+                .ifPresent(Draft::commit);
+
+        run.note("repeat the erasure with its id");
+        assertThat(run.client().erasures().erase(request).events())
+                .as("the events that the repeat has erased")
+                .isZero();
+        Patience.eventually(() ->
+                assertThat(run.client().erasures().isFinished(request))
+                        .as("whether %s is finished", erasure)
+                        .isTrue());
+        awaitReceipt(run);
     }
 
     static Erasure chooseErasure(Run run) {
@@ -77,6 +115,10 @@ final class DeletionSteps {
 
     static void erase(Run run, Erasure erasure) {
         run.send("erase " + erasure, front -> front.erase(erasure));
+        onErased(run, erasure);
+    }
+
+    private static void onErased(Run run, Erasure erasure) {
         if (erasure.kind() == Erasure.Kind.TAG) {
             // A trimmed event loses its tags once its space is freed, so only its id is certain to
             // find it.

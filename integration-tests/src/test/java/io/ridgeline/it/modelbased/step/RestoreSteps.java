@@ -8,10 +8,16 @@ import io.ridgeline.it.modelbased.cluster.Deployment;
 import io.ridgeline.it.modelbased.cluster.Shape;
 import io.ridgeline.it.modelbased.expected.Events;
 import io.ridgeline.it.modelbased.expected.Model;
-import io.ridgeline.it.modelbased.front.Refused;
+import io.ridgeline.it.process.Outcome;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Copies the data into new clusters, from backups and from exports.
 final class RestoreSteps {
+    private static final Pattern PURGED =
+            Pattern.compile("version (\\d+) of stream '(.+)', were purged after a later trim");
+
     private RestoreSteps() {}
 
     /// Continues the run on a restored cluster.
@@ -63,14 +69,14 @@ final class RestoreSteps {
         Model state = folder.whenRestored(moment.state());
         try (Deployment target = run.deploy(Shape.ONE_ON_FILES)) {
             String time = "--to-time=" + moment.time();
-            boolean isIncomplete =
-                    Refused.with(
-                            "INCOMPLETE", () -> target.cli().run("restore", folder.path(), time));
+            Outcome outcome = target.cli().attempt("restore", folder.path(), time);
             target.endSession();
-            if (!isIncomplete) {
+            if (outcome.exit() == 0) {
                 new FullCheck(target, state).run(1);
                 return;
             }
+            run.note("accept that it is incomplete");
+            requireLaterTrim(outcome, state.events(), run.events());
             target.cli().run("restore", folder.path(), time, "--accept-incomplete");
             Events events = state.events();
             assertThat(target.java().readAll())
@@ -82,6 +88,25 @@ final class RestoreSteps {
                                     .filter(event -> !folder.mayLack(moment, event))
                                     .map(events::show)
                                     .toList());
+        }
+    }
+
+    /// A restore to a time may lack only events that were trimmed after that time.
+    private static void requireLaterTrim(Outcome refusal, Events then, Events now) {
+        assertThat(refusal.error().path("error").asText())
+                .as("%s", refusal)
+                .isEqualTo("INCOMPLETE");
+        List<String> reasons = refusal.error().findPath("notDone").findValuesAsText("reason");
+        assertThat(reasons).as("%s", refusal).hasSize(1);
+        Matcher example = PURGED.matcher(reasons.getFirst());
+        assertThat(example.find()).as("%s", refusal).isTrue();
+        // Nodes also trim their own streams, which the model lacks.
+        if (!example.group(2).matches("\\$[^$].*")) {
+            assertThat(then.present())
+                    .filteredOn(now::isTrimmed)
+                    .as("the events that were trimmed later")
+                    .map(event -> event.stream().name() + "@" + event.version())
+                    .contains(example.group(2) + "@" + example.group(1));
         }
     }
 
