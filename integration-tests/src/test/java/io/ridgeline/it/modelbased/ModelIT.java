@@ -46,7 +46,7 @@ class ModelIT {
                     .map(seed -> test("seed-" + seed, Plan.of(seed, rounds)));
         }
         return Stream.concat(
-                FIXED_SEEDS.stream().map(seed -> test("seed-" + seed, Plan.of(seed, 1))),
+                FIXED_SEEDS.stream().map(seed -> test("seed-" + seed, fixedPlan(seed))),
                 Stream.of(
                         DynamicTest.dynamicTest(
                                 "every operation has run",
@@ -56,6 +56,16 @@ class ModelIT {
                                                 .as(
                                                         "operations that have not run; a full disk needs root, and a wrong clock libfaketime")
                                                 .isEmpty())));
+    }
+
+    /// Only a single node must restore a damaged tombstone by itself, and only a cluster can
+    /// outvote a wrong clock.
+    private static Plan fixedPlan(long seed) {
+        Plan plan = Plan.of(seed, 1);
+        if (!plan.shape().isReplicated()) {
+            return plan.including(Operation.DAMAGE_TOMBSTONE);
+        }
+        return plan.shape().hasFiles() ? plan.including(Operation.SHIFT_CLOCK) : plan;
     }
 
     private DynamicTest test(String name, Plan plan) {

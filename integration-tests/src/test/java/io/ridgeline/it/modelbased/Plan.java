@@ -68,6 +68,15 @@ record Plan(Shape shape, List<Step> steps) {
         return round;
     }
 
+    /// {@return this plan with an operation at its end, unless it has that already}
+    Plan including(Operation operation) {
+        return steps.stream().anyMatch(step -> step.operation() == operation)
+                ? this
+                : new Plan(
+                        shape,
+                        Stream.concat(steps.stream(), Stream.of(new Step(operation, 1))).toList());
+    }
+
     /// {@return the plan that [#toString] describes}
     static Plan parse(String text) {
         String[] parts = text.split(",", -1);

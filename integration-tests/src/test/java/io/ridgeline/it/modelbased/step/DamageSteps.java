@@ -64,6 +64,7 @@ final class DamageSteps {
     /// Damages the record that has raised a limit. The rules before it would delete events.
     static void damageRules(Run run) {
         StreamId stream = run.choices().of(Draft.openStreams(run));
+        RetentionSteps.ensureRunning(run);
         long count = run.choices().between(1 << 28, 1 << 29);
         RetentionSteps.set(run, new Rule(stream.name(), true, new Limits(1, 0), true));
         RetentionSteps.awaitSweep(run);

@@ -94,6 +94,7 @@ final class FaultSteps {
     static void shiftClock(Run run) {
         int number = run.choices().of(run.cluster().running(), _ -> LocalCluster.canShiftClocks());
         StreamId stream = run.choices().of(Draft.openStreams(run));
+        RetentionSteps.ensureRunning(run);
         RetentionSteps.set(
                 run, new Rule(stream.name(), true, new Limits(0, Limits.LONG_AGE), true));
         new Draft(run).add(stream).commit();

@@ -101,6 +101,14 @@ final class RetentionSteps {
         run.retention().setPaused(false);
     }
 
+    /// Ends a pause, which would hide the effect of a fault.
+    static void ensureRunning(Run run) {
+        if (run.retention().isPaused()) {
+            resume(run);
+            settle(run);
+        }
+    }
+
     /// Waits for the trims that are due. Then makes those that retention is merely allowed to make,
     /// so that the state after a step does not depend on timing.
     static void settle(Run run) {
