@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.client.Erase;
+import io.ridgeline.client.Expect;
 import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.events.GrpcError;
@@ -118,6 +119,8 @@ class FullDiskIT {
         try (Node node = launcher.start();
                 RidgelineClient client = RidgelineClient.connect("127.0.0.1:" + node.port())) {
             assertThat(GrpcError.by(() -> append(node)).code()).isEqualTo("STORAGE_FULL");
+            client.retention().setMetadata("stream-1", "", "{\"$tb\":1}", Expect.noStream());
+            assertThat(client.range("stream-1", "stream-1").firstVersion()).isOne();
             assertThat(client.erasures().erase(Erase.stream("stream-0")).events()).isPositive();
             client.retention().set(RetentionRule.ofPrefix("stream-").withMaxCount(1));
             resume(node);

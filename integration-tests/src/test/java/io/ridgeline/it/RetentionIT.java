@@ -323,6 +323,12 @@ class RetentionIT {
 
         client.erasures().erase(Erase.stream("under-raised"));
         awaitVersions("under-raised", 3L);
+
+        // No trimmer has asked for the imported limit, so it deletes nothing by itself.
+        client.retention().remove(RetentionRule.ofPrefix("under-"));
+        append("under-imported", 2);
+        awaitRound();
+        assertThat(versions("under-imported")).hasSize(5);
     }
 
     @Test

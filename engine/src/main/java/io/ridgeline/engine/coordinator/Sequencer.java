@@ -10,7 +10,9 @@ import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.engine.retention.MetadataLimits;
 import io.ridgeline.engine.settings.Limits;
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
@@ -209,9 +211,20 @@ public final class Sequencer {
     /// Deleting needs trims, notices and the cluster's own records, so these may use the space that
     /// events must leave free (K7).
     private long bytesFree(Transaction transaction) {
-        return MetadataStreams.subjectOf(transaction.streams().getFirst().stream()).startsWith("$")
+        String stream = transaction.streams().getFirst().stream();
+        return MetadataStreams.subjectOf(stream).startsWith("$")
+                        || (MetadataStreams.isMetadata(stream) && enforcesLimits(transaction))
                 ? context.clientBytesFree()
                 : context.appendBytesFree();
+    }
+
+    private static boolean enforcesLimits(Transaction metadata) {
+        for (Events event = metadata.events(); event.next(); ) {
+            if (event.tags().stream().anyMatch(tag -> tag.key().equals(MetadataLimits.TAG))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Assigns sequence, versions, commit time and index at once (R-WP-1), and appends.

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public record MetadataEdit(
         @Nullable RetentionLimits previous,
         RetentionLimits declared,
-        @Nullable RetentionLimits inForce,
+        @Nullable OwnLimits inForce,
         @Nullable Rule rule) {
     /// {@return the limits that the request asks for} A value that it only copies from the previous
     /// version keeps the effect that it had, since any writer may have stored it.
@@ -19,25 +19,12 @@ public record MetadataEdit(
         if (previous == null) {
             return declared;
         }
-        RetentionLimits kept = inForce != null ? inForce : protectingValues();
+        RetentionLimits kept =
+                inForce == null || inForce.onlyProtects() ? RetentionLimits.NONE : inForce.limits();
         return new RetentionLimits(
                 (declared.maxAgeSeconds() == previous.maxAgeSeconds() ? kept : declared)
                         .maxAgeSeconds(),
                 (declared.maxCount() == previous.maxCount() ? kept : declared).maxCount());
-    }
-
-    /// A copied value that is no tighter than the rule of the prefix can only protect events.
-    private RetentionLimits protectingValues() {
-        if (rule == null || rule.isWholeName()) {
-            return RetentionLimits.NONE;
-        }
-        return new RetentionLimits(
-                unlessTighter(declared.maxAgeSeconds(), rule.limits().maxAgeSeconds()),
-                unlessTighter(declared.maxCount(), rule.limits().maxCount()));
-    }
-
-    private static long unlessTighter(long limit, long other) {
-        return other > 0 && limit >= other ? limit : 0;
     }
 
     /// {@return whether the request must be refused, because a rule for this very stream has other
@@ -57,16 +44,25 @@ public record MetadataEdit(
     /// @param isUpgraded false before log version 7, where limits cost a stream one of the rules
     public boolean needsEnforcing(boolean mayTrim, boolean isUpgraded) {
         RetentionLimits wanted = wanted();
-        if (isCopy() && (!mayTrim || declared.keepsAll() || wanted.keepsAll())) {
+        if (isCopy() && !mayTrim) {
             return false;
+        }
+        if (inForce != null && !mayTrim) {
+            return wanted.isTighterThan(OwnLimits.apply(inForce, ofRule()));
         }
         if (inForce != null) {
-            return mayTrim || wanted.isTighterThan(inForce);
+            // Without any limits, a trimmer returns the stream to its rule.
+            return !wanted.keepsAll() || (declared.keepsAll() && !isCopy());
         }
         if (wanted.keepsAll()) {
-            return false;
+            // Copied values protect the stream from a tighter rule.
+            return mayTrim && !declared.keepsAll() && ofRule().isTighterThan(declared);
         }
-        return !equalsRule() || (mayTrim && isUpgraded && !isCopy());
+        return !equalsRule() || (mayTrim && isUpgraded);
+    }
+
+    private RetentionLimits ofRule() {
+        return rule == null ? RetentionLimits.NONE : rule.limits();
     }
 
     private boolean isCopy() {
@@ -74,6 +70,6 @@ public record MetadataEdit(
     }
 
     private boolean equalsRule() {
-        return rule != null && rule.limits().equals(wanted());
+        return ofRule().equals(wanted());
     }
 }

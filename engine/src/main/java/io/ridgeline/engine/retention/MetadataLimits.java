@@ -7,14 +7,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param declared those in its JSON
 /// @param enforced those that a user who may trim has put into force with it; null for a plain
-///   append
-public record MetadataLimits(RetentionLimits declared, @Nullable RetentionLimits enforced) {
+///   append. If there are none, the declared ones only protect
+/// @param needsRule whether they end with the rule that stands for them, as before log version 7
+public record MetadataLimits(
+        RetentionLimits declared, @Nullable RetentionLimits enforced, boolean needsRule) {
+    /// The key of the tags that mark metadata as enforced.
+    public static final String TAG = "$limits";
+
+    public MetadataLimits(RetentionLimits declared, @Nullable RetentionLimits enforced) {
+        this(declared, enforced, false);
+    }
+
     /// {@return the limits of a stream's own; null if it has none} They are the last enforced ones,
     /// loosened by every later version (K2).
     ///
     /// @param newestFirst the versions of its metadata
     /// @param ofRule the limits of a rule that stands for its metadata; null without one
-    public static @Nullable RetentionLimits inForce(
+    public static @Nullable OwnLimits inForce(
             Iterator<MetadataLimits> newestFirst, @Nullable RetentionLimits ofRule) {
         RetentionLimits later = null;
         while (newestFirst.hasNext()) {
@@ -23,12 +32,18 @@ public record MetadataLimits(RetentionLimits declared, @Nullable RetentionLimits
                     version.enforced == null && version.declared.equals(ofRule)
                             ? ofRule
                             : version.enforced;
-            if (enforced != null) {
-                return enforced.keepsAll() ? null : loosen(enforced, later);
+            if (enforced == null) {
+                later = loosen(version.declared, later);
+            } else if (version.declared.keepsAll() || (version.needsRule && ofRule == null)) {
+                return null;
+            } else {
+                return new OwnLimits(
+                        loosen(enforced.keepsAll() ? version.declared : enforced, later),
+                        enforced.keepsAll());
             }
-            later = loosen(version.declared, later);
         }
-        return ofRule == null || later == null ? null : loosen(ofRule, later);
+        // A rule that has outlived its metadata may have been loosened by it.
+        return ofRule == null ? null : new OwnLimits(loosen(ofRule, later), later == null);
     }
 
     private static RetentionLimits loosen(RetentionLimits limits, @Nullable RetentionLimits by) {

@@ -89,9 +89,9 @@ public record TrimPlanner(Inputs inputs, RetentionClock.Reading time) {
         if (rule != null && rule.overridesMetadata()) {
             return rule.limits();
         }
-        RetentionLimits own =
+        OwnLimits own =
                 MetadataLimits.inForce(view.metadata(), inputs.rules().fromMetadata().get(stream));
-        return own != null ? own : inputs.rules().limitsOf(stream.stream());
+        return OwnLimits.apply(own, inputs.rules().limitsOf(stream.stream()));
     }
 
     /// A group holds back only the events that it selects (K4).

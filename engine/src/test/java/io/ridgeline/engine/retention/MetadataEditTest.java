@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -21,17 +20,21 @@ class MetadataEditTest {
         }
 
         RetentionLimits after(boolean mayTrim) {
+            return effectOf(edited(mayTrim));
+        }
+
+        List<MetadataLimits> edited(boolean mayTrim) {
             List<MetadataLimits> longer = new ArrayList<>(history);
             longer.addFirst(
                     new MetadataLimits(
                             edit.declared(),
                             edit.needsEnforcing(mayTrim, true) ? edit.wanted() : null));
-            return effectOf(longer);
+            return longer;
         }
 
         private RetentionLimits effectOf(List<MetadataLimits> versions) {
             Rule rule = edit.rule();
-            return Objects.requireNonNullElse(
+            return OwnLimits.apply(
                     MetadataLimits.inForce(versions.iterator(), null),
                     rule == null ? RetentionLimits.NONE : rule.limits());
         }
@@ -49,6 +52,26 @@ class MetadataEditTest {
         assertThat(cases().filter(each -> each.edit.declared().equals(each.edit.previous())))
                 .isNotEmpty()
                 .noneMatch(each -> each.after(true).isTighterThan(each.before()));
+    }
+
+    @Test
+    void copiedLimitsDeleteNothingOnceTheRuleIsRemoved() {
+        assertThat(cases().filter(each -> each.edit.declared().equals(each.edit.previous())))
+                .isNotEmpty()
+                .noneMatch(each ->
+                        withoutRule(each.edited(true)).isTighterThan(withoutRule(each.history)));
+    }
+
+    private static RetentionLimits withoutRule(List<MetadataLimits> versions) {
+        return OwnLimits.apply(
+                MetadataLimits.inForce(versions.iterator(), null), RetentionLimits.NONE);
+    }
+
+    @Test
+    void aTrimmersLimitsAlwaysProtectTheStream() {
+        assertThat(cases().filter(each -> !each.edit.declared().keepsAll()))
+                .isNotEmpty()
+                .noneMatch(each -> each.after(true).isTighterThan(each.edit.declared()));
     }
 
     @Test
@@ -85,7 +108,7 @@ class MetadataEditTest {
     private static Stream<Case> cases() {
         Stream.Builder<Case> cases = Stream.builder();
         for (List<MetadataLimits> history : histories()) {
-            RetentionLimits inForce = MetadataLimits.inForce(history.iterator(), null);
+            OwnLimits inForce = MetadataLimits.inForce(history.iterator(), null);
             for (RetentionLimits ofRule : LIMITS) {
                 Rule rule = ofRule.keepsAll() ? null : prefixRule(ofRule);
                 for (RetentionLimits declared : LIMITS) {
@@ -107,10 +130,14 @@ class MetadataEditTest {
     private static List<List<MetadataLimits>> histories() {
         List<List<MetadataLimits>> histories = new ArrayList<>();
         for (RetentionLimits first : LIMITS) {
-            MetadataLimits enforced = new MetadataLimits(first, first);
-            histories.add(List.of(enforced));
-            LIMITS.forEach(
-                    plain -> histories.add(List.of(new MetadataLimits(plain, null), enforced)));
+            for (MetadataLimits enforced :
+                    List.of(
+                            new MetadataLimits(first, first),
+                            new MetadataLimits(first, RetentionLimits.NONE))) {
+                histories.add(List.of(enforced));
+                LIMITS.forEach(
+                        plain -> histories.add(List.of(new MetadataLimits(plain, null), enforced)));
+            }
         }
         return histories;
     }

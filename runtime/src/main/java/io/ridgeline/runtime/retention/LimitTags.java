@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.retention;
 
+import io.ridgeline.engine.retention.MetadataLimits;
 import io.ridgeline.engine.retention.RetentionLimits;
 import io.ridgeline.spi.event.Tag;
 import java.util.List;
@@ -9,10 +10,11 @@ import org.jspecify.annotations.Nullable;
 /// [MetadataWriter] adds them.
 ///
 /// The value is `SECONDS/COUNT` for limits, with 0 for none, and `tb` for a `$tb`. Limits also have
-/// `set`, by which the index finds them.
+/// `set`, by which the index finds them, and `rule` if a rule stands for them.
 final class LimitTags {
-    static final String KEY = "$limits";
+    static final String KEY = MetadataLimits.TAG;
     static final Tag HAS_LIMITS = new Tag(KEY, "set");
+    static final Tag NEEDS_RULE = new Tag(KEY, "rule");
     static final Tag TRUNCATES = new Tag(KEY, "tb");
 
     private LimitTags() {}

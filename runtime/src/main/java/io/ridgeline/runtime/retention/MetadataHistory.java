@@ -37,7 +37,10 @@ record MetadataHistory(InternalStreamReader reader, long end) {
     Iterator<MetadataLimits> limits() {
         return newestFirst()
                 .map(each ->
-                        new MetadataLimits(each.settings.limits(), LimitTags.limitsIn(each.tags)))
+                        new MetadataLimits(
+                                each.settings.limits(),
+                                LimitTags.limitsIn(each.tags),
+                                each.tags.contains(LimitTags.NEEDS_RULE)))
                 .iterator();
     }
 

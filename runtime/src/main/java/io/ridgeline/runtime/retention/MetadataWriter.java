@@ -8,6 +8,7 @@ import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.engine.retention.MetadataEdit;
 import io.ridgeline.engine.retention.MetadataLimits;
+import io.ridgeline.engine.retention.OwnLimits;
 import io.ridgeline.engine.retention.RetentionLimits;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.append.AppendRefusals;
@@ -105,13 +106,21 @@ final class MetadataWriter {
         }
         // Nodes of the release before log version 7 would not see a tag, and apply a prefix's rule
         // instead.
-        boolean usesRule = limits != null && !rules.isUpgraded(snapshot);
+        boolean usesRule =
+                limits != null
+                        && (!rules.isUpgraded(snapshot)
+                                || stored.filter(event ->
+                                                event.tags().contains(LimitTags.NEEDS_RULE))
+                                        .isPresent());
         if (limits != null) {
             prepareRules(limits, usesRule);
         }
         List<Tag> marks = new ArrayList<>();
         if (limits != null) {
             marks.addAll(LimitTags.of(limits));
+            if (usesRule && !limits.keepsAll()) {
+                marks.add(LimitTags.NEEDS_RULE);
+            }
         }
         if (trims) {
             marks.add(LimitTags.TRUNCATES);
@@ -193,7 +202,7 @@ final class MetadataWriter {
         return edit.wanted();
     }
 
-    private @Nullable RetentionLimits inForce(MetadataHistory history) {
+    private @Nullable OwnLimits inForce(MetadataHistory history) {
         return MetadataLimits.inForce(
                 history.limits(), storedRules().forEngine().fromMetadata().get(stream));
     }
@@ -208,7 +217,7 @@ final class MetadataWriter {
     /// A repeat cannot add a tag to the stored event, so it must not claim to have set limits.
     private void requireInForce(RetentionLimits limits, MetadataHistory history) {
         RetentionLimits ofRule = storedRules().forEngine().limitsOf(stream.stream());
-        if (!limits.equals(Objects.requireNonNullElse(inForce(history), ofRule))) {
+        if (!limits.equals(OwnLimits.apply(inForce(history), ofRule))) {
             throw RefusedException.of(
                     ErrorCode.EVENT_ID_CONFLICT,
                     "this metadata was stored under the same id without enforcing its limits; send it with a new id");

@@ -1,10 +1,12 @@
 package io.ridgeline.simulation.retention;
 
 import io.ridgeline.engine.retention.GroupHold;
+import io.ridgeline.engine.retention.MetadataEdit;
 import io.ridgeline.engine.retention.MetadataLimits;
 import io.ridgeline.engine.retention.RetentionLimits;
 import io.ridgeline.engine.retention.RetentionStore.Event;
 import io.ridgeline.engine.retention.RetentionStore.StreamView;
+import io.ridgeline.engine.retention.Rule;
 import io.ridgeline.spi.event.StreamKey;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiPredicate;
+import java.util.function.LongBinaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +30,9 @@ final class ModelStream {
     int firstVersion;
 
     /// Kept up to date with each write, independently of the engine's search.
-    @Nullable RetentionLimits own;
+    private @Nullable RetentionLimits own;
+
+    private boolean onlyProtects;
 
     ModelStream(StreamKey key) {
         this.key = key;
@@ -37,9 +42,51 @@ final class ModelStream {
         metadata.add(new MetadataLimits(limits, isEnforced ? limits : null));
         if (isEnforced) {
             own = limits.keepsAll() ? null : limits;
+            onlyProtects = false;
         } else if (own != null) {
-            own = own.loosenedBy(limits);
+            own = looser(own, limits);
         }
+    }
+
+    /// Lets a trimmer store the last metadata again, as a client of KurrentDB does when it edits
+    /// another field.
+    ///
+    /// @return whether the engine has marked the new version as enforced
+    boolean copyMetadata(@Nullable Rule rule) {
+        RetentionLimits last =
+                metadata.isEmpty() ? RetentionLimits.NONE : metadata.getLast().declared();
+        MetadataEdit edit =
+                new MetadataEdit(
+                        last,
+                        last,
+                        MetadataLimits.inForce(metadata.reversed().iterator(), null),
+                        rule);
+        boolean isEnforced = edit.needsEnforcing(true, true);
+        metadata.add(new MetadataLimits(last, isEnforced ? edit.wanted() : null));
+        if (own == null
+                && rule != null
+                && !last.keepsAll()
+                && !looser(rule.limits(), last).equals(rule.limits())) {
+            own = last;
+            onlyProtects = true;
+        }
+        return isEnforced;
+    }
+
+    /// {@return its true limits}
+    RetentionLimits limitsUnder(@Nullable Rule rule) {
+        RetentionLimits ofRule = rule == null ? RetentionLimits.NONE : rule.limits();
+        if (own == null || (rule != null && (rule.isWholeName() || ofRule.keepsAll()))) {
+            return ofRule;
+        }
+        return onlyProtects ? looser(own, ofRule) : own;
+    }
+
+    private static RetentionLimits looser(RetentionLimits one, RetentionLimits other) {
+        LongBinaryOperator looser = (a, b) -> Math.min(a, b) == 0 ? 0 : Math.max(a, b);
+        return new RetentionLimits(
+                looser.applyAsLong(one.maxAgeSeconds(), other.maxAgeSeconds()),
+                looser.applyAsLong(one.maxCount(), other.maxCount()));
     }
 
     /// {@return its present state, which later changes leave alone}

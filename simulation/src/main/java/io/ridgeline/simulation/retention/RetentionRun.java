@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// One seed. Clients and operators act between any two calls of the [Enforcer]. Each trim must be
 /// allowed when it takes effect, and in the end nothing that is due may be left. Throws a
@@ -106,14 +107,22 @@ public final class RetentionRun implements RetentionStore {
         }
     }
 
-    private boolean mayDelete(ModelStream stream, int version) {
+    private @Nullable Rule ruleOf(ModelStream stream) {
+        String name = stream.key.stream();
         Rule rule = null;
         for (Rule each : rules.values()) {
-            rule = stream.key.stream().startsWith(each.prefix()) ? each : rule;
+            boolean covers =
+                    each.isWholeName()
+                            ? name.equals(each.prefix())
+                            : name.startsWith(each.prefix());
+            rule = covers ? each : rule;
         }
-        RetentionLimits ofRule = rule == null ? RetentionLimits.NONE : rule.limits();
-        RetentionLimits limits =
-                stream.own == null || (rule != null && ofRule.keepsAll()) ? ofRule : stream.own;
+        return rule;
+    }
+
+    private boolean mayDelete(ModelStream stream, int version) {
+        Rule rule = ruleOf(stream);
+        RetentionLimits limits = stream.limitsUnder(rule);
         Stored stored = stream.events.get(version);
         long ordinal = stored.event().ordinal();
         boolean isDue =
@@ -131,7 +140,8 @@ public final class RetentionRun implements RetentionStore {
                                                                 stream.key, hold.checkpoint() + 1));
         return !isPaused
                 && isDue
-                && (!isNeeded || (rule != null && rule.ignoresGroups() && limits.equals(ofRule)));
+                && (!isNeeded
+                        || (rule != null && rule.ignoresGroups() && limits.equals(rule.limits())));
     }
 
     private void act() {
@@ -169,15 +179,28 @@ public final class RetentionRun implements RetentionStore {
     }
 
     private void changeRule() {
-        String prefix = random.pick(List.of("", "a-", "a-1"));
-        rules.put(
-                prefix, new Rule(++lastId, prefix, false, anyLimits(), random.chance(0.2), false));
+        String prefix = random.pick(List.of("", "a-", "a-1", "a-2"));
+        if (random.chance(0.2) && rules.remove(prefix) != null) {
+            // The rule that gets its streams must begin anew.
+            rules.replaceAll(
+                    (_, each) -> newRule(each.prefix(), each.limits(), each.ignoresGroups()));
+        } else {
+            rules.put(prefix, newRule(prefix, anyLimits(), random.chance(0.2)));
+        }
+    }
+
+    private Rule newRule(String prefix, RetentionLimits limits, boolean ignoresGroups) {
+        return new Rule(++lastId, prefix, prefix.equals("a-2"), limits, ignoresGroups, false);
     }
 
     private void changeMetadata() {
         ModelStream stream = anyStream();
         boolean isEnforced = random.chance(0.4);
-        stream.setMetadata(anyLimits(), isEnforced);
+        if (random.chance(0.25)) {
+            isEnforced = stream.copyMetadata(ruleOf(stream));
+        } else {
+            stream.setMetadata(anyLimits(), isEnforced);
+        }
         if (isEnforced) {
             enforcedMetadata.add(new Event(stream.key, 0, enforcedMetadata.size(), 0, 0));
         }

@@ -18,6 +18,7 @@ final class RetentionScenarios {
                                 "RETENTION_IGNORES_JUMPS",
                                 "RETENTION_DISTRUSTS_DOWNTIME",
                                 "RETENTION_METADATA_ONLY_LOOSENS",
+                                "RETENTION_COPIES_ONLY_PROTECT",
                                 "RETENTION_KEEP_ALL_WINS",
                                 "RETENTION_HOLDS_ONLY_SELECTED",
                                 "RETENTION_HOLDS_PARKED",

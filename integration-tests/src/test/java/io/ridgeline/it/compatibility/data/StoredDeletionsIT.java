@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.Expect;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.Position;
+import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
@@ -46,6 +48,7 @@ class StoredDeletionsIT {
                 await().atMost(PATIENCE).until(() -> client.erasures().receipt().isFinished());
                 checkUsers(stored);
                 checkEncryptedBackups(stored);
+                removeANewLimit(client);
 
                 checkLimits(client);
                 assertThat(client.operations().finishUpgrade()).isEmpty();
@@ -91,9 +94,16 @@ class StoredDeletionsIT {
         }
     }
 
+    /// Before the upgrade is finished, a limit has a rule, and must end with that.
+    private static void removeANewLimit(RidgelineClient client) {
+        client.retention().setMetadata("released", "", "{\"$maxCount\":1}", Expect.noStream());
+        client.retention().remove(RetentionRule.ofStream("released"));
+        client.append("released").event("Noted", "{}").send();
+    }
+
     private static void checkLimits(RidgelineClient client) {
         List<String> kept = new ArrayList<>(DeletionWorkload.INERT);
-        kept.addAll(List.of("log-audit", "held-1", "raised"));
+        kept.addAll(List.of("log-audit", "held-1", "raised", "released"));
         // The limit of "limited" is not meant for this stream.
         for (int i = 0; i < DeletionWorkload.EVENTS_PER_STREAM; i++) {
             client.append("limited").partitionKey("other").event("Noted", "{}").send();

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The rules and the limits of streams, and the events that they delete.
@@ -13,8 +14,9 @@ public final class RetentionPolicy {
     /// The last metadata of a stream.
     ///
     /// @param inForce null if the stream follows the rules
-    private record Own(Metadata written, @Nullable Limits inForce) {
-        static final Own NONE = new Own(Metadata.NONE, null);
+    /// @param onlyProtects whether these limits were merely copied, and can only loosen a rule
+    private record Own(Metadata written, @Nullable Limits inForce, boolean onlyProtects) {
+        static final Own NONE = new Own(Metadata.NONE, null, false);
     }
 
     private final Events events;
@@ -59,41 +61,39 @@ public final class RetentionPolicy {
     /// Applies new metadata, before that is appended. A looser limit always counts.
     public void onMetadata(StreamId stream, Metadata metadata, Metadata.Enforced enforced) {
         Own before = own(stream);
-        Limits wanted = metadata.limits();
-        Limits written = before.written().limits();
-        Limits loosened =
-                before.inForce() == null
-                        ? protecting(wanted, ruleOf(stream))
-                        : before.inForce().loosenedBy(wanted);
-        Limits limits =
-                new Limits(
-                        (enforced.covers(written.maxCount(), wanted.maxCount()) ? wanted : loosened)
-                                .maxCount(),
-                        (enforced.covers(written.maxAgeSeconds(), wanted.maxAgeSeconds())
-                                        ? wanted
-                                        : loosened)
-                                .maxAgeSeconds());
-        // Going back to the rules could delete more, so a plain append does not.
-        boolean isPlain =
-                enforced == Metadata.Enforced.NOTHING
-                        || (enforced == Metadata.Enforced.CHANGES
-                                && wanted.equals(written)
-                                && (before.inForce() != null
-                                        || limits.equals(ruleOf(stream).limits())));
-        boolean hasOwn = isPlain ? before.inForce() != null : !limits.equals(Limits.NONE);
-
-        ofStreams.put(stream, new Own(metadata, hasOwn ? limits : null));
+        ofStreams.put(stream, next(before, metadata, enforced, ruleOf(stream).limits()));
         if (enforced.covers(before.written().truncateBefore(), metadata.truncateBefore())) {
             events.trim(stream, metadata.truncateBefore());
         }
     }
 
-    /// {@return those of some limits that are no tighter than the rule of a prefix}
-    private static Limits protecting(Limits wanted, Rule rule) {
-        Limits looser = rule.isWholeName() ? Limits.NONE : rule.limits().loosenedBy(wanted);
-        return new Limits(
-                looser.maxCount() == wanted.maxCount() ? wanted.maxCount() : 0,
-                looser.maxAgeSeconds() == wanted.maxAgeSeconds() ? wanted.maxAgeSeconds() : 0);
+    private static Own next(
+            Own before, Metadata metadata, Metadata.Enforced enforced, Limits present) {
+        Limits wanted = metadata.limits();
+        Limits written = before.written().limits();
+        Limits loosened = before.inForce() == null ? null : before.inForce().loosenedBy(wanted);
+        Own plain = new Own(metadata, loosened, before.onlyProtects());
+        if (enforced == Metadata.Enforced.NOTHING) {
+            return plain;
+        }
+        if (wanted.equals(Limits.NONE)) {
+            boolean isCopy = enforced == Metadata.Enforced.CHANGES && wanted.equals(written);
+            return isCopy ? plain : new Own(metadata, null, false);
+        }
+        Limits kept = loosened == null || before.onlyProtects() ? Limits.NONE : loosened;
+        Limits limits =
+                new Limits(
+                        (enforced.covers(written.maxCount(), wanted.maxCount()) ? wanted : kept)
+                                .maxCount(),
+                        (enforced.covers(written.maxAgeSeconds(), wanted.maxAgeSeconds())
+                                        ? wanted
+                                        : kept)
+                                .maxAgeSeconds());
+        if (!limits.equals(Limits.NONE)) {
+            return new Own(metadata, limits, false);
+        }
+        boolean protects = loosened == null && !present.loosenedBy(wanted).equals(present);
+        return protects ? new Own(metadata, wanted, true) : plain;
     }
 
     public Metadata metadataOf(StreamId stream) {
@@ -114,12 +114,18 @@ public final class RetentionPolicy {
     /// A stream's own limits replace those of a prefix, but not an exemption or a rule for its
     /// name.
     private Rule ruleOf(StreamId stream) {
-        Limits own = own(stream).inForce();
-        return rules.stream()
-                .filter(rule -> rule.covers(stream))
-                .max(
-                        Comparator.comparing(Rule::isWholeName)
-                                .thenComparingInt(rule -> rule.prefix().length()))
+        Optional<Rule> ofOperator =
+                rules.stream()
+                        .filter(rule -> rule.covers(stream))
+                        .max(
+                                Comparator.comparing(Rule::isWholeName)
+                                        .thenComparingInt(rule -> rule.prefix().length()));
+        Limits inForce = own(stream).inForce();
+        Limits own =
+                inForce != null && own(stream).onlyProtects()
+                        ? inForce.loosenedBy(ofOperator.map(Rule::limits).orElse(Limits.NONE))
+                        : inForce;
+        return ofOperator
                 .filter(rule ->
                         own == null
                                 || rule.isWholeName()

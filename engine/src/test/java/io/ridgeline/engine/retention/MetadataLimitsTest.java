@@ -1,0 +1,28 @@
+package io.ridgeline.engine.retention;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The rules that stand for metadata from before log version 7.
+class MetadataLimitsTest {
+    private static final RetentionLimits TEN = new RetentionLimits(0, 10);
+    private static final RetentionLimits THOUSAND = new RetentionLimits(0, 1_000);
+
+    @Test
+    void removingTheRuleEndsItsLimits() {
+        List<MetadataLimits> history = List.of(new MetadataLimits(TEN, TEN, true));
+        assertThat(MetadataLimits.inForce(history.iterator(), TEN))
+                .isEqualTo(new OwnLimits(TEN, false));
+        assertThat(MetadataLimits.inForce(history.iterator(), null)).isNull();
+    }
+
+    @Test
+    void aRuleWhoseMetadataIsGoneOnlyProtects() {
+        OwnLimits own = MetadataLimits.inForce(Collections.emptyIterator(), THOUSAND);
+        assertThat(OwnLimits.apply(own, TEN)).isEqualTo(THOUSAND);
+        assertThat(OwnLimits.apply(own, RetentionLimits.NONE)).isEqualTo(RetentionLimits.NONE);
+    }
+}
