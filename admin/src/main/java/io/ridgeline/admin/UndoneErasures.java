@@ -54,7 +54,7 @@ public record UndoneErasures(List<EventKey> events, List<String> unread, boolean
         Optional<RidgelineException> failure = repeat(context);
         if (failure.isPresent() && !isExported) {
             throw OperationException.refused(
-                    "no replica was deleted: only they know of the erasure of %,d events, and repeating it has failed (%s). It needs the role eraser and all partitions; if these return only with the rejoin, run 'ridgeline partition rejoin' with --export-erasures FILE"
+                    "no replica was deleted: only they know of the erasure of %,d events, and repeating it has failed (%s). It needs the role eraser and all partitions; if these return only with the rejoin, run 'ridgeline partition rejoin' with --export-erasures FILE, and with a new file for --export"
                             .formatted(events.size(), failure.get().getMessage()));
         }
         rejoin.run();
@@ -62,7 +62,7 @@ public record UndoneErasures(List<EventKey> events, List<String> unread, boolean
         if (failure.isPresent()) {
             throw new OperationException(
                     ErrorCode.INDETERMINATE,
-                    "the replicas have rejoined, but %,d erased events may be readable again (%s); erase each exported one with 'ridgeline erase --event ID --partition-key K'"
+                    "the replicas have rejoined, but %,d erased events may be readable again (%s); erase each exported one with 'ridgeline erase --event ID --partition-key K --keep-snapshots'"
                             .formatted(events.size(), failure.get().getMessage()));
         }
     }

@@ -23,6 +23,8 @@ import io.ridgeline.client.Erase;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.fake.FakeServer;
 import io.ridgeline.client.fake.InMemoryEventStore;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -99,6 +101,23 @@ class UnfinishedErasureTest {
         assertThat(file)
                 .hasContent(
                         "{\"partitionKey\":\"ann\",\"id\":\"00000000-0000-0000-0000-000000000000\"}");
+    }
+
+    @Test
+    void anEarlierExportIsNoticedBeforeAnyFileIsWritten(@TempDir Path folder) throws IOException {
+        Path events = Files.createFile(folder.resolve("lost.jsonl"));
+        Path erasures = folder.resolve("erased.jsonl");
+        assertThat(
+                        run(
+                                        "partition",
+                                        "rejoin",
+                                        "0",
+                                        "--node=n1",
+                                        "--export=" + events,
+                                        "--export-erasures=" + erasures)
+                                .err())
+                .contains(events + " exists");
+        assertThat(erasures).doesNotExist();
     }
 
     @Test

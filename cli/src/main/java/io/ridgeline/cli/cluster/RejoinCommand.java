@@ -6,7 +6,8 @@ import io.ridgeline.admin.json.JsonLines;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -15,7 +16,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -64,6 +64,10 @@ final class RejoinCommand extends PartitionSubcommand {
         if (!dryRun && discards == (file != null)) {
             throw usage("use either --export FILE or --discard-events");
         }
+        if (!dryRun) {
+            requireNew(file);
+            requireNew(erasuresFile);
+        }
         Rejoin plan = saveErasures(Rejoin.plan(context, node, named));
         if (dryRun) {
             print("", plan.export(context, _ -> {}));
@@ -100,11 +104,12 @@ final class RejoinCommand extends PartitionSubcommand {
                 channel.force(true);
                 folder.force(true);
             }
-        } catch (FileAlreadyExistsException e) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    path + " exists, and may hold an earlier export; choose another file",
-                    e);
+        }
+    }
+
+    private void requireNew(@Nullable Path path) {
+        if (path != null && Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+            throw usage(path + " exists, and may hold an earlier export; choose another file");
         }
     }
 }
