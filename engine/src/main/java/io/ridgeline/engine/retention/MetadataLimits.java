@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// @param declared those in its JSON
 /// @param enforced those that a user who may trim has put into force with it; null for a plain
 ///   append. If there are none, the declared ones only protect
-/// @param needsRule whether they end with the rule that stands for them, as before log version 7
+/// @param needsRule whether they delete only together with the rule that stands for them, as before
+///   log version 7
 public record MetadataLimits(
         RetentionLimits declared, @Nullable RetentionLimits enforced, boolean needsRule) {
     /// The key of the tags that mark metadata as enforced.
@@ -34,16 +35,18 @@ public record MetadataLimits(
                             : version.enforced;
             if (enforced == null) {
                 later = loosen(version.declared, later);
-            } else if (version.declared.keepsAll() || (version.needsRule && ofRule == null)) {
+            } else if (version.declared.keepsAll()) {
                 return null;
             } else {
+                // A missing rule has been removed, or is not written yet.
+                boolean onlyProtects = enforced.keepsAll() || (version.needsRule && ofRule == null);
                 return new OwnLimits(
                         loosen(enforced.keepsAll() ? version.declared : enforced, later),
-                        enforced.keepsAll());
+                        onlyProtects);
             }
         }
         // A rule that has outlived its metadata may have been loosened by it.
-        return ofRule == null ? null : new OwnLimits(loosen(ofRule, later), later == null);
+        return ofRule == null ? null : new OwnLimits(loosen(ofRule, later), true);
     }
 
     private static RetentionLimits loosen(RetentionLimits limits, @Nullable RetentionLimits by) {

@@ -12,11 +12,12 @@ class MetadataLimitsTest {
     private static final RetentionLimits THOUSAND = new RetentionLimits(0, 1_000);
 
     @Test
-    void removingTheRuleEndsItsLimits() {
+    void limitsOnlyProtectWithoutTheirRule() {
         List<MetadataLimits> history = List.of(new MetadataLimits(TEN, TEN, true));
         assertThat(MetadataLimits.inForce(history.iterator(), TEN))
                 .isEqualTo(new OwnLimits(TEN, false));
-        assertThat(MetadataLimits.inForce(history.iterator(), null)).isNull();
+        assertThat(MetadataLimits.inForce(history.iterator(), null))
+                .isEqualTo(new OwnLimits(TEN, true));
     }
 
     @Test
@@ -24,5 +25,13 @@ class MetadataLimitsTest {
         OwnLimits own = MetadataLimits.inForce(Collections.emptyIterator(), THOUSAND);
         assertThat(OwnLimits.apply(own, TEN)).isEqualTo(THOUSAND);
         assertThat(OwnLimits.apply(own, RetentionLimits.NONE)).isEqualTo(RetentionLimits.NONE);
+    }
+
+    @Test
+    void aWriterCannotMakeSuchARuleDeleteAgain() {
+        assertThat(
+                        MetadataLimits.inForce(
+                                List.of(new MetadataLimits(TEN, null)).iterator(), THOUSAND))
+                .isEqualTo(new OwnLimits(THOUSAND, true));
     }
 }

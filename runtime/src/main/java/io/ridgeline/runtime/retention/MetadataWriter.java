@@ -112,8 +112,12 @@ final class MetadataWriter {
                                 || stored.filter(event ->
                                                 event.tags().contains(LimitTags.NEEDS_RULE))
                                         .isPresent());
+        RetentionLimits ofRule =
+                limits != null && usesRule
+                        ? asRule(new MetadataLimits(wanted.limits(), limits))
+                        : RetentionLimits.NONE;
         if (limits != null) {
-            prepareRules(limits, usesRule);
+            prepareRules(ofRule, usesRule);
         }
         List<Tag> marks = new ArrayList<>();
         if (limits != null) {
@@ -134,7 +138,7 @@ final class MetadataWriter {
                         conditions);
         try {
             if (limits != null) {
-                RetentionLimits ofRule = usesRule ? limits : RetentionLimits.NONE;
+
                 rules.update(set -> set.withMetadata(stream, ofRule));
             }
             if (trims) {
@@ -222,6 +226,14 @@ final class MetadataWriter {
                     ErrorCode.EVENT_ID_CONFLICT,
                     "this metadata was stored under the same id without enforcing its limits; send it with a new id");
         }
+    }
+
+    /// {@return the limits of the rule that has the same effect as enforced metadata}
+    private RetentionLimits asRule(MetadataLimits enforced) {
+        OwnLimits own = MetadataLimits.inForce(List.of(enforced).iterator(), null);
+        return own == null
+                ? RetentionLimits.NONE
+                : OwnLimits.apply(own, storedRules().forEngine().limitsOf(stream.stream()));
     }
 
     /// Fails before the append if the rules would refuse the limits.
