@@ -61,6 +61,7 @@ import io.ridgeline.spi.transport.Lane;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -732,6 +733,22 @@ class PartitionReplicaTest {
         }
     }
 
+    private Stream<RecordingPorts.Sent> sentFor(
+            Transaction transaction, List<AppendCondition> conditions) {
+        replica.shard.onExecute(
+                new ExecuteTransaction(
+                        P,
+                        transaction,
+                        conditions,
+                        replica.now + 5_000_000_000L,
+                        0,
+                        List.of(),
+                        replica.answers::add),
+                replica.now);
+        replica.turn();
+        return replica.ports.takeSent().stream();
+    }
+
     @Nested
     class AConditionOnTrims {
         private final AppendCondition exact =
@@ -753,18 +770,7 @@ class PartitionReplicaTest {
                             true,
                             List.of(claim)));
             replica.turn();
-            replica.shard.onExecute(
-                    new ExecuteTransaction(
-                            P,
-                            SingleNode.one(77, "s"),
-                            List.of(exact, whole),
-                            replica.now + 5_000_000_000L,
-                            0,
-                            List.of(),
-                            replica.answers::add),
-                    replica.now);
-            replica.turn();
-            return replica.ports.takeSent().stream()
+            return sentFor(SingleNode.one(77, "s"), List.of(exact, whole))
                     .map(RecordingPorts.Sent::message)
                     .filter(ExecuteForward.class::isInstance)
                     .flatMap(each -> ((ExecuteForward) each).conditions().stream())
@@ -787,18 +793,7 @@ class PartitionReplicaTest {
     class ALargeTransaction {
         private List<Lane> lanesOf(Transaction transaction) {
             replica.ports.takeSent();
-            replica.shard.onExecute(
-                    new ExecuteTransaction(
-                            P,
-                            transaction,
-                            List.of(),
-                            replica.now + 5_000_000_000L,
-                            0,
-                            List.of(),
-                            replica.answers::add),
-                    replica.now);
-            replica.turn();
-            return replica.ports.takeSent().stream()
+            return sentFor(transaction, List.of())
                     .filter(sent -> sent.to().equals(C.node()))
                     .filter(sent -> sent.message() instanceof ReplicateWrite)
                     .map(RecordingPorts.Sent::lane)

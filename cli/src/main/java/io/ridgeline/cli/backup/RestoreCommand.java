@@ -91,7 +91,7 @@ public final class RestoreCommand extends BackupSubcommand {
         try (RidgelineClient client = server.connectPatiently(terminal())) {
             // An unfit cluster is refused before all files are read.
             new Restorer(client, plan).check();
-            RetentionPause pause = new RetentionPause(client, terminal());
+            RetentionPauseCheck pause = new RetentionPauseCheck(client, terminal());
             isPaused = pause.isSupported();
             if (addsUsers) {
                 users = users.map(all -> all.missingIn(client.users()));

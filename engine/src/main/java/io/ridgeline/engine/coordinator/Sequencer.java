@@ -208,8 +208,8 @@ public final class Sequencer {
         return true;
     }
 
-    /// Deleting needs trims, notices and the cluster's own records, so these may use the space that
-    /// events must leave free (K7).
+    /// Deleting needs trims, notices, enforced metadata and the cluster's own records, so these may
+    /// use the space that events must leave free (K7).
     private long bytesFree(Transaction transaction) {
         String stream = transaction.streams().getFirst().stream();
         return MetadataStreams.subjectOf(stream).startsWith("$")

@@ -150,24 +150,23 @@ public final class Ancestry {
 
     /// {@return whether a stream has a tombstone} Only a stream with trims costs a read.
     public boolean isDeleted(StreamKey stream) {
-        for (ReplicaLog each : logsOf(stream.partitionKey())) {
-            if (each.reader().mayHaveTrims()
-                    && each.storage().lastVersion(Trim.streamOf(stream)) >= 0) {
-                return each.firstVersion(stream, each.lastIndex()) == Trim.DELETED;
-            }
-        }
-        return false;
+        ReplicaLog trimmed = newestWithTrimsOf(stream);
+        return trimmed != null && trimmed.firstVersion(stream, trimmed.lastIndex()) == Trim.DELETED;
     }
 
     /// {@return whether a trim has deleted a version} Only a stream with trims costs a read.
     public boolean isTrimmed(StreamKey stream, long version) {
+        return newestWithTrimsOf(stream) != null && firstVersion(stream) > version;
+    }
+
+    private @Nullable ReplicaLog newestWithTrimsOf(StreamKey stream) {
         for (ReplicaLog each : logsOf(stream.partitionKey())) {
             if (each.reader().mayHaveTrims()
                     && each.storage().lastVersion(Trim.streamOf(stream)) >= 0) {
-                return firstVersion(stream) > version;
+                return each;
             }
         }
-        return false;
+        return null;
     }
 
     /// {@return false if [#find] would find none of a transaction's events}

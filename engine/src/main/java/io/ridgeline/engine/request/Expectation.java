@@ -67,8 +67,8 @@ public sealed interface Expectation {
         }
     }
 
-    /// No trim has deleted this version, from 0, whatever the last one is. Unlike the others, it is
-    /// left out for a coordinator of an older release.
+    /// Requires that a version is not trimmed, and accepts any last version. A node omits this
+    /// expectation when it forwards an append to an older release.
     record NotTrimmed(long version) implements Expectation {
         @Override
         public boolean holdsFor(long lastVersion) {

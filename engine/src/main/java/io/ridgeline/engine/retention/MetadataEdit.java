@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public record MetadataEdit(
         @Nullable RetentionLimits previous,
         RetentionLimits declared,
-        @Nullable OwnLimits inForce,
+        @Nullable StreamLimits inForce,
         @Nullable Rule rule) {
     /// {@return the limits that the request asks for} A value that it only copies from the previous
     /// version keeps the effect that it had, since any writer may have stored it.
@@ -48,7 +48,7 @@ public record MetadataEdit(
             return false;
         }
         if (inForce != null && !mayTrim) {
-            return wanted.isTighterThan(OwnLimits.apply(inForce, ofRule()));
+            return wanted.isTighterThan(StreamLimits.apply(inForce, ofRule()));
         }
         if (inForce != null) {
             // Without any limits, a trimmer returns the stream to its rule.

@@ -24,7 +24,7 @@ public record MetadataLimits(
     ///
     /// @param newestFirst the versions of its metadata
     /// @param ofRule the limits of a rule that stands for its metadata; null without one
-    public static @Nullable OwnLimits inForce(
+    public static @Nullable StreamLimits inForce(
             Iterator<MetadataLimits> newestFirst, @Nullable RetentionLimits ofRule) {
         RetentionLimits later = null;
         while (newestFirst.hasNext()) {
@@ -40,13 +40,13 @@ public record MetadataLimits(
             } else {
                 // A missing rule has been removed, or is not written yet.
                 boolean onlyProtects = enforced.keepsAll() || (version.needsRule && ofRule == null);
-                return new OwnLimits(
+                return new StreamLimits(
                         loosen(enforced.keepsAll() ? version.declared : enforced, later),
                         onlyProtects);
             }
         }
         // A rule that has outlived its metadata may have been loosened by it.
-        return ofRule == null ? null : new OwnLimits(loosen(ofRule, later), true);
+        return ofRule == null ? null : new StreamLimits(loosen(ofRule, later), true);
     }
 
     private static RetentionLimits loosen(RetentionLimits limits, @Nullable RetentionLimits by) {

@@ -89,9 +89,9 @@ public record TrimPlanner(Inputs inputs, RetentionClock.Reading time) {
         if (rule != null && rule.overridesMetadata()) {
             return rule.limits();
         }
-        OwnLimits own =
+        StreamLimits own =
                 MetadataLimits.inForce(view.metadata(), inputs.rules().fromMetadata().get(stream));
-        return OwnLimits.apply(own, inputs.rules().limitsOf(stream.stream()));
+        return StreamLimits.apply(own, inputs.rules().limitsOf(stream.stream()));
     }
 
     /// A group holds back only the events that it selects (K4).

@@ -34,7 +34,7 @@ class MetadataEditTest {
 
         private RetentionLimits effectOf(List<MetadataLimits> versions) {
             Rule rule = edit.rule();
-            return OwnLimits.apply(
+            return StreamLimits.apply(
                     MetadataLimits.inForce(versions.iterator(), null),
                     rule == null ? RetentionLimits.NONE : rule.limits());
         }
@@ -63,7 +63,7 @@ class MetadataEditTest {
     }
 
     private static RetentionLimits withoutRule(List<MetadataLimits> versions) {
-        return OwnLimits.apply(
+        return StreamLimits.apply(
                 MetadataLimits.inForce(versions.iterator(), null), RetentionLimits.NONE);
     }
 
@@ -108,7 +108,7 @@ class MetadataEditTest {
     private static Stream<Case> cases() {
         Stream.Builder<Case> cases = Stream.builder();
         for (List<MetadataLimits> history : histories()) {
-            OwnLimits inForce = MetadataLimits.inForce(history.iterator(), null);
+            StreamLimits inForce = MetadataLimits.inForce(history.iterator(), null);
             for (RetentionLimits ofRule : LIMITS) {
                 Rule rule = ofRule.keepsAll() ? null : prefixRule(ofRule);
                 for (RetentionLimits declared : LIMITS) {

@@ -15,16 +15,16 @@ class MetadataLimitsTest {
     void limitsOnlyProtectWithoutTheirRule() {
         List<MetadataLimits> history = List.of(new MetadataLimits(TEN, TEN, true));
         assertThat(MetadataLimits.inForce(history.iterator(), TEN))
-                .isEqualTo(new OwnLimits(TEN, false));
+                .isEqualTo(new StreamLimits(TEN, false));
         assertThat(MetadataLimits.inForce(history.iterator(), null))
-                .isEqualTo(new OwnLimits(TEN, true));
+                .isEqualTo(new StreamLimits(TEN, true));
     }
 
     @Test
     void aRuleWhoseMetadataIsGoneOnlyProtects() {
-        OwnLimits own = MetadataLimits.inForce(Collections.emptyIterator(), THOUSAND);
-        assertThat(OwnLimits.apply(own, TEN)).isEqualTo(THOUSAND);
-        assertThat(OwnLimits.apply(own, RetentionLimits.NONE)).isEqualTo(RetentionLimits.NONE);
+        StreamLimits own = MetadataLimits.inForce(Collections.emptyIterator(), THOUSAND);
+        assertThat(StreamLimits.apply(own, TEN)).isEqualTo(THOUSAND);
+        assertThat(StreamLimits.apply(own, RetentionLimits.NONE)).isEqualTo(RetentionLimits.NONE);
     }
 
     @Test
@@ -32,6 +32,6 @@ class MetadataLimitsTest {
         assertThat(
                         MetadataLimits.inForce(
                                 List.of(new MetadataLimits(TEN, null)).iterator(), THOUSAND))
-                .isEqualTo(new OwnLimits(THOUSAND, true));
+                .isEqualTo(new StreamLimits(THOUSAND, true));
     }
 }

@@ -8,8 +8,8 @@ import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.engine.retention.MetadataEdit;
 import io.ridgeline.engine.retention.MetadataLimits;
-import io.ridgeline.engine.retention.OwnLimits;
 import io.ridgeline.engine.retention.RetentionLimits;
+import io.ridgeline.engine.retention.StreamLimits;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.append.AppendRefusals;
 import io.ridgeline.runtime.append.InternalAppend;
@@ -44,6 +44,11 @@ final class MetadataWriter {
     private final StreamKey stream;
     private final List<NewEvent> events = new ArrayList<>();
     private @Nullable RuleSet storedRules;
+
+    /// The writes that put limits into force.
+    ///
+    /// @param ofRule the limits of the rule that stands for the metadata; none to remove it
+    private record Enforcement(List<Tag> marks, RetentionLimits ofRule) {}
 
     /// @param append valid, and permitted for the caller as a plain append
     MetadataWriter(
@@ -104,28 +109,14 @@ final class MetadataWriter {
             requireInForce(limits, new MetadataHistory(metadata, end));
             limits = null;
         }
-        // Nodes of the release before log version 7 would not see a tag, and apply a prefix's rule
-        // instead.
-        boolean usesRule =
-                limits != null
-                        && (!rules.isUpgraded(snapshot)
-                                || stored.filter(event ->
-                                                event.tags().contains(LimitTags.NEEDS_RULE))
-                                        .isPresent());
-        RetentionLimits ofRule =
-                limits != null && usesRule
-                        ? asRule(new MetadataLimits(wanted.limits(), limits))
-                        : RetentionLimits.NONE;
-        if (limits != null) {
-            prepareRules(ofRule, usesRule);
-        }
-        List<Tag> marks = new ArrayList<>();
-        if (limits != null) {
-            marks.addAll(LimitTags.of(limits));
-            if (usesRule && !limits.keepsAll()) {
-                marks.add(LimitTags.NEEDS_RULE);
-            }
-        }
+        Enforcement enforcement =
+                limits == null
+                        ? null
+                        : prepare(
+                                wanted.limits(),
+                                limits,
+                                stored.map(MetadataWriter::marksOf).orElse(List.of()));
+        List<Tag> marks = new ArrayList<>(enforcement == null ? List.of() : enforcement.marks);
         if (trims) {
             marks.add(LimitTags.TRUNCATES);
         }
@@ -137,9 +128,8 @@ final class MetadataWriter {
                                         .orElse(marks)),
                         conditions);
         try {
-            if (limits != null) {
-
-                rules.update(set -> set.withMetadata(stream, ofRule));
+            if (enforcement != null) {
+                rules.update(set -> set.withMetadata(stream, enforcement.ofRule));
             }
             if (trims) {
                 submit(
@@ -206,7 +196,7 @@ final class MetadataWriter {
         return edit.wanted();
     }
 
-    private @Nullable OwnLimits inForce(MetadataHistory history) {
+    private @Nullable StreamLimits inForce(MetadataHistory history) {
         return MetadataLimits.inForce(
                 history.limits(), storedRules().forEngine().fromMetadata().get(stream));
     }
@@ -221,7 +211,7 @@ final class MetadataWriter {
     /// A repeat cannot add a tag to the stored event, so it must not claim to have set limits.
     private void requireInForce(RetentionLimits limits, MetadataHistory history) {
         RetentionLimits ofRule = storedRules().forEngine().limitsOf(stream.stream());
-        if (!limits.equals(OwnLimits.apply(inForce(history), ofRule))) {
+        if (!limits.equals(StreamLimits.apply(inForce(history), ofRule))) {
             throw RefusedException.of(
                     ErrorCode.EVENT_ID_CONFLICT,
                     "this metadata was stored under the same id without enforcing its limits; send it with a new id");
@@ -230,24 +220,41 @@ final class MetadataWriter {
 
     /// {@return the limits of the rule that has the same effect as enforced metadata}
     private RetentionLimits asRule(MetadataLimits enforced) {
-        OwnLimits own = MetadataLimits.inForce(List.of(enforced).iterator(), null);
+        StreamLimits own = MetadataLimits.inForce(List.of(enforced).iterator(), null);
         return own == null
                 ? RetentionLimits.NONE
-                : OwnLimits.apply(own, storedRules().forEngine().limitsOf(stream.stream()));
+                : StreamLimits.apply(own, storedRules().forEngine().limitsOf(stream.stream()));
     }
 
     /// Fails before the append if the rules would refuse the limits.
-    private void prepareRules(RetentionLimits limits, boolean usesRule) {
-        if (usesRule && !stream.partitionKey().equals(stream.stream())) {
+    ///
+    /// @param storedMarks those of an earlier attempt
+    private Enforcement prepare(
+            RetentionLimits declared, RetentionLimits limits, List<Tag> storedMarks) {
+        List<Tag> marks = new ArrayList<>(LimitTags.of(limits));
+        RetentionLimits ofRule = RetentionLimits.NONE;
+        // Nodes of the release before log version 7 would not see a tag, and apply a prefix's rule
+        // instead.
+        if (!rules.isUpgraded(snapshot) || storedMarks.contains(LimitTags.NEEDS_RULE)) {
+            ofRule = asRule(new MetadataLimits(declared, limits));
+            requireRulePossible(ofRule);
+            if (!limits.keepsAll()) {
+                marks.add(LimitTags.NEEDS_RULE);
+            }
+        }
+        rules.create();
+        return new Enforcement(marks, ofRule);
+    }
+
+    private void requireRulePossible(RetentionLimits limits) {
+        if (!stream.partitionKey().equals(stream.stream())) {
             throw new RefusedException(
                     AppendRefusals.of(
                             new AppendResult.UpgradeRequired(
                                     rules.partition().id(), Protocol.SAFE_DELETION),
                             context.addresses()));
-        } else if (usesRule) {
-            RuleSet _ = storedRules().withMetadata(stream, limits);
         }
-        rules.create();
+        RuleSet _ = storedRules().withMetadata(stream, limits);
     }
 
     private static List<Tag> marksOf(Events stored) {

@@ -96,11 +96,7 @@ final class ConditionParser {
             throw invalid("erasure_notices", "above 2^63");
         }
         expectations.addFirst(
-                new StreamExpectation(
-                        NoticeStreams.of(stream),
-                        count == 0
-                                ? new Expectation.NoStream()
-                                : new Expectation.ExactVersion(count - 1)));
+                new StreamExpectation(NoticeStreams.of(stream), Expectation.nextVersion(count)));
     }
 
     /// Adds the condition that no trim has deleted a version of a stream.

@@ -7,7 +7,7 @@ import io.ridgeline.client.RidgelineException;
 import java.util.List;
 
 /// Checks that the target of a restore pauses retention, and warns otherwise.
-record RetentionPause(RidgelineClient client, Terminal terminal) {
+record RetentionPauseCheck(RidgelineClient client, Terminal terminal) {
     /// The first protocol version whose nodes pause.
     private static final int PROTOCOL_MIN = 7;
 
