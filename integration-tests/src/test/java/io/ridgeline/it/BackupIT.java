@@ -189,6 +189,12 @@ class BackupIT {
                     .anyMatch(each -> each.contains("restore is not finished"));
             assertFails(
                     "COMMAND_REFUSED", "repeat that restore", command(empty, "restore", "refused"));
+
+            // A restore can be interrupted between a split and the restore of its children.
+            succeeded(command(empty, "partition", "split", "0", "--wait").run(PATIENCE));
+            assertThat(empty.status(1).getRestoredFrom()).isEqualTo(client.status().cluster());
+            assertThat(empty.status(1).getWarningsList())
+                    .anyMatch(each -> each.contains("restore is not finished"));
         }
     }
 
@@ -418,7 +424,6 @@ class BackupIT {
         }
     }
 
-    /// Waits until a node has recorded, by itself, a mark with an event.
     @Test
     @Order(0)
     void aRestoreRepeatsSplitsAndMerges() {
@@ -488,6 +493,7 @@ class BackupIT {
         return reader.key(key).read(Query.all()).events().stream().map(offsets::of).toList();
     }
 
+    /// Waits until a node has recorded, by itself, a mark with an event.
     private void awaitMarkOf(AppendResult event) {
         // A request for marks would take a sample, so this reads the file.
         Path file = original.node(2).data().resolve("time-marks/1");

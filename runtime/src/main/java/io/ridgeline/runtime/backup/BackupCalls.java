@@ -70,7 +70,10 @@ public final class BackupCalls {
         for (Partition partition : partitions.all()) {
             Origin origin = partition.published().origin();
             if (origin != null && partition.servesReads()) {
-                status.setRestoredFrom(origin.ancestors().getFirst().cluster().toString());
+                // A child has no ancestors until its own restore begins.
+                origin.ancestors().stream()
+                        .findFirst()
+                        .ifPresent(first -> status.setRestoredFrom(first.cluster().toString()));
                 isRestoring |= !origin.finished();
             }
         }
