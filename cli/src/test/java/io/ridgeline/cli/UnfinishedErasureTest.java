@@ -42,6 +42,9 @@ class UnfinishedErasureTest {
     private final List<String> changes = new CopyOnWriteArrayList<>();
     private volatile boolean erasesOnlyAfterRejoin;
     private volatile boolean listsErasures = true;
+    private volatile boolean isRefusedHalfway;
+    private volatile boolean erasesAfterReceipt;
+    private volatile boolean hasIssuedReceipt;
 
     @BeforeEach
     void start() {
@@ -127,6 +130,19 @@ class UnfinishedErasureTest {
     }
 
     @Test
+    void anErasureThatIsRefusedHalfwayNamesItsId() {
+        isRefusedHalfway = true;
+        assertThat(run("erase", "--stream=ann", "--yes", "--id=7").err())
+                .contains("repeat the command with --id 7");
+    }
+
+    @Test
+    void aReceiptFromBeforeTheErasureDoesNotConfirmIt() {
+        erasesAfterReceipt = true;
+        assertThat(run("erase", "--stream=ann", "--receipt").exit()).isOne();
+    }
+
+    @Test
     void anOlderNodeCannotConfirmThatSnapshotsAreErased() {
         try (RidgelineClient client = RidgelineClient.connect(server.address())) {
             assertThat(client.erasures().isFinished(Erase.stream("ann").keepingSnapshots()))
@@ -179,17 +195,23 @@ class UnfinishedErasureTest {
     private final class Eraser extends ErasureGrpc.ErasureImplBase {
         @Override
         public void erase(EraseRequest request, StreamObserver<EraseResponse> call) {
-            if (erasesOnlyAfterRejoin && changes.isEmpty()) {
+            if (changes.isEmpty() ? erasesOnlyAfterRejoin : isRefusedHalfway) {
                 call.onError(Status.FAILED_PRECONDITION.asException());
                 return;
             }
             changes.add("erase");
-            answer(call, EraseResponse.getDefaultInstance());
+            answer(
+                    call,
+                    EraseResponse.newBuilder()
+                            .setHasMore(isRefusedHalfway)
+                            .setEvents(erasesAfterReceipt && !hasIssuedReceipt ? 1 : 0)
+                            .build());
         }
 
         @Override
         public void getErasureReceipt(
                 GetErasureReceiptRequest request, StreamObserver<ErasureReceipt> call) {
+            hasIssuedReceipt = true;
             answer(
                     call,
                     ErasureReceipt.newBuilder()

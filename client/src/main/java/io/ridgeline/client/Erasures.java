@@ -41,20 +41,30 @@ public final class Erasures {
         for (EraseRequest request : events.toRequests(false)) {
             EraseResponse response;
             do {
-                response =
-                        RidgelineException.await(
-                                calls.command(
-                                        ErasureGrpc.getEraseMethod(),
-                                        request,
-                                        NodeSelector.any(nodes, false)),
-                                Failure.of(
-                                        ErrorCode.CANCELLED,
-                                        Outcome.UNKNOWN,
-                                        "interrupted while waiting"));
+                response = send(request, !responses.isEmpty());
                 responses.add(response);
             } while (response.getHasMore());
         }
         return sum(responses, false);
+    }
+
+    /// @param hasBegun whether an earlier call has erased a part of the selection
+    private EraseResponse send(EraseRequest request, boolean hasBegun) {
+        try {
+            return RidgelineException.await(
+                    calls.command(
+                            ErasureGrpc.getEraseMethod(), request, NodeSelector.any(nodes, false)),
+                    Failure.of(ErrorCode.CANCELLED, Outcome.UNKNOWN, "interrupted while waiting"));
+        } catch (RidgelineException e) {
+            if (!hasBegun || e.outcome() == Outcome.UNKNOWN) {
+                throw e;
+            }
+            throw RidgelineException.of(
+                    Failure.of(
+                            ErrorCode.INDETERMINATE,
+                            Outcome.UNKNOWN,
+                            "the erasure was interrupted after some events: " + e.getMessage()));
+        }
     }
 
     private static EraseResult sum(List<EraseResponse> responses, boolean isLowerBound) {

@@ -3,6 +3,7 @@ package io.ridgeline.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.api.v1.BackupPoint;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.EraseRequest;
 import io.ridgeline.api.v1.ErasureGrpc;
@@ -34,6 +35,8 @@ import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.TestEnvironment;
+import io.ridgeline.spi.event.Erasure;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.storage.postgres.TestDatabase;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,6 +48,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -585,6 +589,51 @@ class ErasureIT {
         assertThat(placesWith("LATE-data")).isEmpty();
     }
 
+    /// A search finds only events, so an erasure that is interrupted after them must leave nothing
+    /// else. A restore up to their record stands for that interruption.
+    @Test
+    @Tag("ci")
+    void anErasureThatEndsAfterItsEventsIsCompleteOnceItHasAReceipt() {
+        client.appendAcross(
+                        client.append("cut-1").event(marked("x")),
+                        client.append("cut-2").event(marked("x")))
+                .send();
+        long erasedSequence = read(Source.stream("cut-1")).getFirst().sequence();
+        int partition = read(Source.stream("cut-1")).getFirst().partition();
+        client.erasures().erase(Erase.stream("cut-1"));
+
+        List<Transaction> records = erasuresIn(partition, erasedSequence);
+        assertThat(records)
+                .map(record -> Erasure.of(record).events().isEmpty() ? "prepared copies" : "events")
+                .containsExactly("prepared copies", "events");
+
+        cli().json("backup", "create", "cut", "--timeout", "60s");
+        String position =
+                "%d:0:%d,%d:0:%d"
+                        .formatted(
+                                partition,
+                                records.getLast().lastSequence(),
+                                1 - partition,
+                                client.backups().point(1 - partition).getLastSequence());
+        try (LocalCluster restored = cluster("cut-restored", 1).start();
+                RidgelineClient copy = connect(restored)) {
+            new Cli(folder, restored.node(1).port())
+                    .json("restore", "cut", "--to-position", position, "--timeout", "60s");
+            until(() -> assertThat(copy.erasures().isFinished(Erase.stream("cut-1"))).isTrue());
+            assertThat(copy.read(Source.key("cut-1")).erasureNotices().linearizable().stream())
+                    .map(RecordedEvent::isErasureNotice)
+                    .containsExactly(false, true);
+        }
+    }
+
+    private List<Transaction> erasuresIn(int partition, long fromSequence) {
+        BackupPoint point = client.backups().point(partition);
+        return client.backups().read(point, fromSequence, point.getLastSequence()).stream()
+                .map(stored -> Transaction.parse(stored.getPayload().asReadOnlyByteBuffer()))
+                .filter(Erasure::isIn)
+                .toList();
+    }
+
     @Test
     void aTransactionWithAnErasedPartIsComplete() {
         client.appendAcross(
@@ -618,15 +667,13 @@ class ErasureIT {
             three.kill(1);
             three.kill(2);
             three.launch(3);
-            Awaitility.await()
-                    .atMost(PATIENCE)
-                    .ignoreExceptions()
-                    .untilAsserted(() -> {
-                        QuorumRecovery recovery = other.operations().recovery();
-                        RecoveryPlan plan = recovery.plan(recovery.unavailablePartitions(), null);
-                        assertThat(plan.steps()).hasSize(3);
-                        assertThat(recovery.recover(plan, "test")).isEmpty();
-                    });
+            QuorumRecovery recovery = other.operations().recovery();
+            Supplier<RecoveryPlan> plan =
+                    () -> recovery.plan(recovery.unavailablePartitions(), null);
+            ConditionFactory retrying = Awaitility.await().atMost(PATIENCE).ignoreExceptions();
+            retrying.untilAsserted(() -> assertThat(plan.get().steps()).hasSize(3));
+            retrying.untilAsserted(
+                    () -> assertThat(recovery.recover(plan.get(), "test")).isEmpty());
             three.awaitReady(3);
             three.launch(1);
             until(() ->

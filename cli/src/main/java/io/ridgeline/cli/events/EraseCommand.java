@@ -126,10 +126,14 @@ public final class EraseCommand extends Subcommand {
             if (confirmation.dryRun) {
                 return 0;
             }
+            // A receipt covers only the erasures before it, so the search comes first.
+            long remaining = selections > 0 ? client.erasures().preview(selection()).events() : 0;
             ErasureReceipt receipt = awaitReceipt(client.erasures());
-            long remaining = 0;
             if (selections > 0) {
-                remaining = client.erasures().preview(selection()).events();
+                if (waits && remaining == 0) {
+                    // A recovery can undo the erasure during a long wait.
+                    remaining = client.erasures().preview(selection()).events();
+                }
                 json.put("remainingEvents", remaining);
             }
             if (common.json) {

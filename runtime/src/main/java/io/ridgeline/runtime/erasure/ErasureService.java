@@ -84,29 +84,45 @@ public final class ErasureService {
     private EraseResponse erase(EraseRequest request, Selector selector, Tally tally) {
         List<LogView> logs = views.take();
         RequestCut cut = LogViews.refusingFailures(() -> RequestCut.of(request, logs, context));
+        if (!request.getDryRun()) {
+            erasePreparedCopies(tally);
+        }
         new EraseCall(request, logs, cut, tally, erasers(tally::onEffect)).run(selector);
         if (!request.getDryRun() && !tally.hasMore()) {
-            // The prepares of other partitions have a hash of a commit record. The new views have
-            // all prepares of the events that were selected (Z4).
-            List<LogView> _ =
-                    LogViews.map(
-                            withoutStaleErrors(),
-                            log -> {
-                                erasers(tally::onEffect).apply(log).erasePreparedCopies();
-                                return log;
-                            });
+            List<LogView> _ = withoutStaleErrors(views.take());
         }
         return tally.toResponse();
+    }
+
+    /// These go before the events, because no search would find them after an interruption. All
+    /// partitions take part, since their prepares have a hash of a commit record. New views have
+    /// all prepares of the events in the earlier ones (Z4).
+    private void erasePreparedCopies(Tally tally) {
+        List<LogView> _ =
+                LogViews.map(
+                        views.take(),
+                        log -> {
+                            erasers(tally::onEffect).apply(log).erasePreparedCopies();
+                            return log;
+                        });
     }
 
     private Function<LogView, PartitionEraser> erasers(Runnable onEffect) {
         return log -> new PartitionEraser(context, reads, log, onEffect);
     }
 
-    /// {@return new views of all logs, after erasing the errors that groups have stored for erased
-    /// events}
-    private List<LogView> withoutStaleErrors() {
+    /// {@return views of all logs, after appending the notices that an interrupted call has left
+    /// out}
+    private List<LogView> withAllNotices() {
         List<LogView> logs = views.take();
+        return LogViews.map(logs, log -> erasers(() -> {}).apply(log).catchUp()).contains(true)
+                ? views.take()
+                : logs;
+    }
+
+    /// {@return views of all logs, after erasing the errors that groups have stored for erased
+    /// events}
+    private List<LogView> withoutStaleErrors(List<LogView> logs) {
         return LogViews.refusingFailures(() ->
                 EraseCall.eraseAll(
                         new DerivedEvents(logs).errorsOfErased(), logs, erasers(() -> {})))
@@ -117,6 +133,6 @@ public final class ErasureService {
     /// Answers `GetErasureReceipt`.
     public CompletableFuture<ErasureReceipt> receipt(CallAccess caller) {
         caller.requireEraserOrOperator();
-        return calls.run(() -> receipts.issue(withoutStaleErrors()));
+        return calls.run(() -> receipts.issue(withoutStaleErrors(withAllNotices())));
     }
 }

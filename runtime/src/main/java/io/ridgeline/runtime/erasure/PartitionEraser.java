@@ -64,10 +64,12 @@ final class PartitionEraser {
 
     /// Appends the notices that an interrupted call has left out. Only those of the last erasure
     /// can be missing, because every call does this first (Z6).
-    private void catchUp() {
+    ///
+    /// @return whether the log lacked any
+    boolean catchUp() {
         Optional<Transaction> last = log.lastErasure().map(Entry::transaction);
-        last.ifPresent(this::announce);
         number = last.map(record -> record.nextVersion(0)).orElse(0L);
+        return last.isPresent() && announce(last.get());
     }
 
     /// {@return the record with the selected events, once it is confirmed or not needed}
@@ -102,10 +104,12 @@ final class PartitionEraser {
     }
 
     /// The last notice follows all others, so it tells whether they exist.
-    private void announce(Transaction record) {
+    ///
+    /// @return whether the log lacked any
+    private boolean announce(Transaction record) {
         List<Transaction> notices = Notices.of(record, log);
         if (notices.isEmpty() || exists(notices.getLast())) {
-            return;
+            return false;
         }
         for (int from = 0; from < notices.size() - 1; from += NOTICES_MAX) {
             List<Transaction> batch =
@@ -123,6 +127,7 @@ final class PartitionEraser {
             }
         }
         appendNotice(notices.getLast());
+        return true;
     }
 
     private boolean exists(Transaction notice) {
