@@ -213,6 +213,20 @@ class CopiesIT {
     }
 
     @Test
+    void aScrubByTagSearchesTheEventsThatNoBackupHadYet() {
+        Path saved = folder.resolve("unsaved");
+        good(sourceNode, "backup", "create", saved.toString());
+        source.append("calls")
+                .event(EventData.json("Called", "\"UNSAVED\"").withTag("caller", "7"))
+                .send();
+        source.trim("calls").keepLast(0).send();
+
+        good(sourceNode, "backup", "scrub", saved.toString(), "--tag", "caller=7");
+
+        assertThat(ByteSearch.inBackups(saved, "UNSAVED")).isEmpty();
+    }
+
+    @Test
     void aScrubByTagErasesSnapshotsOnlyWithConsent() {
         Path saved = folder.resolve("entities");
         List<String> carts = List.of("spared", "forgotten");
@@ -311,6 +325,7 @@ class CopiesIT {
 
         for (int round = 0; round < 2; round++) {
             good(targetNode, "import", export("copy-"), "--exact");
+            good(targetNode, "import", export("copy-"), "--exact", "--dry-run");
             assertThat(describe(target, "copy-")).isNotEmpty().isEqualTo(describe(source, "copy-"));
             assertThat(target.range("copy-3", "")).isEqualTo(source.range("copy-3", ""));
             assertThat(target.isDeleted("copy-4", "")).isTrue();
@@ -331,6 +346,8 @@ class CopiesIT {
         }
         source.trim("taken-closed").tombstone().send();
         List<String> before = describe(target, "taken-");
+        assertThat(run(targetNode, "import", export("taken-open"), "--exact", "--dry-run").out())
+                .contains("has another event at version 0");
         assertThat(run(targetNode, "import", export("taken-open"), "--exact").err())
                 .contains("VERSION_CONFLICT");
         assertThat(run(targetNode, "import", export("taken-closed"), "--exact").err())

@@ -189,6 +189,15 @@ public final class BackupChain {
         }
     }
 
+    /// Checks that every manifest was read, or is known to be damaged or missing.
+    void requireReadableManifests() {
+        for (BackupException each : damage.values()) {
+            if (each.isReadError()) {
+                throw each;
+            }
+        }
+    }
+
     /// Checks that no damaged manifest makes a backup unusable.
     void requireUndamaged(int number) {
         Optional<BackupException> found = damageOf(number);

@@ -25,10 +25,16 @@ public final class BackupException extends RuntimeException {
     }
 
     private final Code code;
+    private final boolean isReadError;
 
     BackupException(Code code, String message) {
+        this(code, message, false);
+    }
+
+    private BackupException(Code code, String message, boolean isReadError) {
         super(message);
         this.code = code;
+        this.isReadError = isReadError;
     }
 
     static BackupException damaged(String path, String problem) {
@@ -41,6 +47,16 @@ public final class BackupException extends RuntimeException {
     /// {@return the kind of problem}
     public Code code() {
         return code;
+    }
+
+    /// {@return the same problem, for a file that may be intact}
+    BackupException asReadError() {
+        return new BackupException(code, String.valueOf(getMessage()), true);
+    }
+
+    /// {@return whether the store has failed to return a file, as for lack of a permission}
+    boolean isReadError() {
+        return isReadError;
     }
 
     boolean concernsKey() {

@@ -271,7 +271,7 @@ public final class BackupFolder {
         } catch (NoSuchFileException e) {
             throw BackupException.damaged(path, "is missing");
         } catch (IOException e) {
-            throw unreadable(path, e);
+            throw unreadable(path, e).asReadError();
         }
     }
 

@@ -58,9 +58,12 @@ final class Scrub {
     /// The caller holds the lock of the folder, unless this is a dry run.
     ///
     /// @param stepBytes the size of the new files after which a step ends
-    /// @throws BackupException if there is no backup, or the newest is unusable
+    /// @throws BackupException if there is no backup, the newest is unusable, or a manifest cannot
+    ///   be read
     Scrub(BackupChain chain, KnownErasures erasures, boolean isDryRun, long stepBytes) {
         var _ = chain.newest();
+        // An intact manifest would not fit any more once the one before it is rewritten.
+        chain.requireReadableManifests();
         this.chain = chain;
         this.folder = chain.folder();
         this.erasures = erasures;

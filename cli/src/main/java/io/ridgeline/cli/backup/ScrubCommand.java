@@ -95,6 +95,10 @@ final class ScrubCommand extends BackupSubcommand {
         if (client != null && tag != null) {
             BackupWriter.requireSameCluster(
                     folder, new BackupChain(folder).newest(), client.backups().point(0));
+            if (!dryRun) {
+                // A replica can still have trimmed events that the erasure has missed on another.
+                BackupWriter.addIncrement(client, folder, counter(progress));
+            }
             tagged.search(folder, tag, client);
             if (!keepsSnapshots) {
                 tagged.describeSnapshots(client)
@@ -147,7 +151,7 @@ final class ScrubCommand extends BackupSubcommand {
         if (dryRun) {
             terminal().warn("SNAPSHOTS_AFFECTED", "would " + action);
         } else if (!yes) {
-            requireConsent(action, "nothing was changed");
+            requireConsent(action, "nothing was erased");
         }
     }
 

@@ -82,6 +82,9 @@ final class VersionKeeper implements AutoCloseable {
                             "stream '%s' continues at version %d instead of %d; export all of its events, or omit --exact"
                                     .formatted(line.stream(), line.version(), expected)));
         }
+        if (settings.isExact() && settings.dryRun() && before == 0) {
+            start(() -> requireFree(name, line));
+        }
         if (line.version() <= expected) {
             return;
         }
@@ -92,6 +95,19 @@ final class VersionKeeper implements AutoCloseable {
             return;
         }
         start(() -> keep(name, line));
+    }
+
+    /// The appends of a dry run always conflict, so they cannot show that a version is taken.
+    private void requireFree(Name name, InputEvent first) {
+        StreamRange range = client.range(name.stream(), name.partitionKey());
+        if (range.firstVersion() <= first.version()
+                && first.version() <= range.lastVersion()
+                && client.get(first.event().id(), name.partitionKey()).isEmpty()) {
+            throw new InputException(
+                    first.number(),
+                    "stream '%s' has another event at version %d here; import into a new cluster, or omit --exact"
+                            .formatted(first.stream(), first.version()));
+        }
     }
 
     /// Takes the line for a stream without events. The earlier events must be stored.

@@ -422,6 +422,23 @@ class ScrubTest {
         assertThat(restored(path)).isEqualTo(RESTORED.subList(2, 4));
     }
 
+    /// Rewriting the manifests around it would break its link for good.
+    @Test
+    void aManifestThatCannotBeReadForAWhilePreventsAScrub() throws IOException {
+        Path path = create("folder");
+        SortedMap<String, ByteString> before = files(path);
+        Path manifest = path.resolve("backup-000002/manifest");
+        Path aside = Files.move(manifest, root.resolve("aside"));
+        Files.createDirectory(manifest);
+
+        assertThatThrownBy(() -> scrub(path))
+                .hasMessageContaining("backup-000002/manifest cannot be read");
+
+        Files.delete(manifest);
+        Files.move(aside, manifest);
+        assertThat(files(path)).isEqualTo(before);
+    }
+
     @Test
     void foreignFoldersDoNotStopAScrub() throws IOException {
         Path path = create("folder");
