@@ -93,6 +93,7 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
         while (nextVersion < endVersion) {
             RecordedEvent event = page.peek();
             if (event == null && isLastPage) {
+                checkEnd();
                 return false;
             } else if (event == null) {
                 fetch();
@@ -142,11 +143,15 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
                 page.add(event);
             }
         }
-        if (page.isEmpty() && checksEnd) {
-            // No event reveals a trim of all that were left.
-            passTrimmed(client.range(source.stream(), source.partitionKey()).firstVersion());
-        }
         isLastPage = page.size() < PAGE_EVENTS_MAX && bytes < PAGE_BYTES_MAX;
+    }
+
+    /// No event reveals a trim of all that were left, which can also cut a page short.
+    private void checkEnd() {
+        if (checksEnd) {
+            passTrimmed(client.range(source.stream(), source.partitionKey()).firstVersion());
+            checksEnd = false;
+        }
     }
 
     /// Continues at the first version that a trim has left, if that is allowed.

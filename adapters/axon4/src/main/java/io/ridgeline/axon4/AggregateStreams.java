@@ -12,6 +12,7 @@ import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamHistory;
+import io.ridgeline.client.StreamRange;
 import io.ridgeline.client.VersionConflictException;
 import java.util.Collections;
 import java.util.HashMap;
@@ -99,7 +100,7 @@ final class AggregateStreams {
             Appends.send(append);
         } catch (VersionConflictException e) {
             DomainEventMessage<?> refused = requireNonNull(firstOfStream.get(e.stream()));
-            Tail current = readTail(e.stream());
+            Tail current = readTailForAppend(e.stream());
             tails.put(e.stream(), current);
             if (!mayRetry || current.sequenceNumber() != refused.getSequenceNumber() - 1) {
                 throw conflict(refused, e);
@@ -125,7 +126,17 @@ final class AggregateStreams {
 
     private Tail tailBefore(String stream, long sequenceNumber) {
         Tail known = tails.getOrDefault(stream, Tail.EMPTY);
-        return known.sequenceNumber() == sequenceNumber - 1 ? known : readTail(stream);
+        return known.sequenceNumber() == sequenceNumber - 1 ? known : readTailForAppend(stream);
+    }
+
+    /// Trimmed events have taken their versions, and at least as many sequence numbers.
+    private Tail readTailForAppend(String stream) {
+        Tail tail = readTail(stream);
+        if (!tail.equals(Tail.EMPTY)) {
+            return tail;
+        }
+        StreamRange range = client.range(stream, context);
+        return range.count() > 0 ? tail : new Tail(range.lastVersion(), range.lastVersion());
     }
 
     private Tail readTail(String stream) {

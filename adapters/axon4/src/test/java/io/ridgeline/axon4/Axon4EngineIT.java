@@ -120,6 +120,20 @@ class Axon4EngineIT {
     }
 
     @Test
+    void anAggregateWhoseEventsAreAllTrimmedContinuesAfterThem() {
+        engine.appendEvents(createEvent("a", 0), createEvent("a", 1), createEvent("a", 2));
+        client.trim(context + "/a").partitionKey(context).keepLast(0).send();
+
+        assertThatThrownBy(() -> builder().build().appendEvents(createEvent("a", 0)))
+                .hasMessageContaining("exists already");
+        assertThatThrownBy(() -> builder().build().appendEvents(createEvent("a", 2)))
+                .hasMessageContaining("has already reached");
+        builder().build().appendEvents(createEvent("a", 3));
+
+        assertThat(numbers("a", 3)).containsExactly(3L);
+    }
+
+    @Test
     void onlyTheNewestSnapshotIsKept() {
         engine.storeSnapshot(createEvent("a", 3));
         engine.storeSnapshot(createEvent("a", 6));

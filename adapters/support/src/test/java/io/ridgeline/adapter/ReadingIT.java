@@ -102,4 +102,16 @@ class ReadingIT {
                 .hasMessageContaining("to 1199");
         assertThat(CLIENT.history(stream, "").from(1_200).hasNext()).isFalse();
     }
+
+    /// A page can take several calls, and a trim between them makes it look like the last one.
+    @Test
+    void aShortPageIsNoProofOfTheEnd() {
+        String stream = TestCluster.newContext();
+        CLIENT.append(stream).event("Read", "{}").send();
+        StreamHistory history = CLIENT.history(stream, "");
+        assertThat(history.next().version()).isZero();
+        CLIENT.append(stream).event("Missed", "{}").send();
+        CLIENT.trim(stream).keepLast(0).send();
+        assertThatThrownBy(history::hasNext).isInstanceOf(MissingEventsException.class);
+    }
 }
