@@ -8,6 +8,7 @@ import static io.ridgeline.it.GroupTesting.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.restassured.response.Response;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Group;
@@ -240,7 +241,7 @@ class GroupFailuresIT {
         http.append("/streams/slow-http", "{'type':'T'}\n".repeat(50));
         client.group("slow-http").streamPrefix("slow-http").attempts(2).create();
         List<String> batches = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
+        while (batches.size() < 4) {
             until(() -> client.groups().status("slow-http").members().isEmpty());
             String member =
                     Http.json(
@@ -249,11 +250,12 @@ class GroupFailuresIT {
                                     201)
                             .get("member")
                             .asText();
-            JsonNode batch =
-                    Http.json(
-                            http.given().post("/groups/slow-http/members/" + member + "/fetch"),
-                            200);
-            batches.add(batch.get("events").size() + " in attempt " + batch.get("attempt"));
+            Response fetched = http.given().post("/groups/slow-http/members/" + member + "/fetch");
+            // On a busy machine, a member can time out before its fetch, which costs no attempt.
+            if (fetched.statusCode() != 409) {
+                JsonNode batch = Http.json(fetched, 200);
+                batches.add(batch.get("events").size() + " in attempt " + batch.get("attempt"));
+            }
         }
         assertThat(batches)
                 .containsExactly(
