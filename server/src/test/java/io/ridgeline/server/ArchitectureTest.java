@@ -19,6 +19,7 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
 import io.quarkus.runtime.annotations.Recorder;
+import io.ridgeline.spi.storage.LogReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -163,6 +164,28 @@ class ArchitectureTest {
                             "io.ridgeline.runtime.subscribe..",
                             "io.ridgeline.runtime.group..",
                             "io.ridgeline.runtime.shard..");
+
+    /// The storage's reader cannot tell a log that is being rebuilt from a short one (decision 61).
+    @ArchTest
+    static final ArchRule featuresReadLogsOnlyAsConfirmedLogs =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(
+                            "io.ridgeline.runtime..",
+                            "io.ridgeline.http..",
+                            "io.ridgeline.kurrentdb..",
+                            "io.ridgeline.console..")
+                    .and()
+                    .resideOutsideOfPackages(
+                            "io.ridgeline.runtime.read.log",
+                            "io.ridgeline.runtime.shard",
+                            "io.ridgeline.runtime.repair")
+                    // These two stand in for the storage of another node.
+                    .and()
+                    .haveNameNotMatching(".*[.](FetchedPartition|RemoteLogReader)")
+                    .should()
+                    .dependOnClassesThat()
+                    .areAssignableTo(LogReader.class);
 
     @ArchTest
     static final ArchRule nothingDependsOnTheServer =

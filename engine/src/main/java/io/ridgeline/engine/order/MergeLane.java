@@ -146,9 +146,9 @@ final class MergeLane {
     }
 
     private void seek(MergeSource.Extent extent) {
-        OrdinalSearch search = new OrdinalSearch(partition, source.reader(), extent.lastIndex());
+
         if (range.isForward()) {
-            long before = search.lastUpTo(range.first() - 1, extent.lastSequence());
+            long before = source.lastUpTo(range.first() - 1, extent.lastSequence(), extent);
             if (before >= next) {
                 pass(before);
             }
@@ -157,7 +157,7 @@ final class MergeLane {
         } else {
             next = Math.min(next, extent.lastSequence());
             if (range.last() != Long.MAX_VALUE) {
-                next = search.lastUpTo(range.last(), next);
+                next = source.lastUpTo(range.last(), next, extent);
             }
             isPlaced = true;
         }

@@ -6,7 +6,6 @@ import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.LogReader;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +27,10 @@ public interface MergeSource {
     /// {@return what may be read now}
     Extent extent();
 
-    /// {@return the log, for searches by ordinal}
-    LogReader reader();
+    /// {@return the sequence of the last event with at most an ordinal; −1 if there is none}
+    ///
+    /// @param lastSequence the last event to consider
+    long lastUpTo(long ordinal, long lastSequence, Extent extent);
 
     /// {@return the next transactions from a sequence on; none if no wanted event is left}
     /// Transactions without wanted events may be left out.

@@ -12,7 +12,6 @@ import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.LogPosition;
-import io.ridgeline.spi.storage.LogReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -195,8 +194,9 @@ final class ModelCluster implements MergeSources {
         }
 
         @Override
-        public LogReader reader() {
-            return partition;
+        public long lastUpTo(long ordinal, long lastSequence, Extent extent) {
+            return new OrdinalSearch(partition.id, partition, extent.lastIndex())
+                    .lastUpTo(ordinal, lastSequence);
         }
 
         @Override

@@ -10,7 +10,6 @@ import io.ridgeline.api.v1.SkipRecord;
 import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.api.v1.TransactionPage;
 import io.ridgeline.engine.Protocol;
-import io.ridgeline.engine.order.OrdinalSearch;
 import io.ridgeline.engine.request.ReadIndexRequest.Level;
 import io.ridgeline.engine.state.Fork;
 import io.ridgeline.engine.state.Origin;
@@ -18,10 +17,11 @@ import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.SkippedEvent;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.read.position.ReadIndexes;
-import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
@@ -107,23 +107,13 @@ final class BackupReads {
         long last = state.lastSequence();
         if (state.end() == null) {
             try {
-                last =
-                        new OrdinalSearch(
-                                        partition.id(),
-                                        partition.reader(),
-                                        state.watermark().index())
-                                .lastUpTo(time, last);
+                ConfirmedLog log = ConfirmedLog.of(partition, state);
+                last = log.lastUpTo(time, last);
                 // A transaction of more than 1,024 events spans several ticks.
                 last =
                         last < 0
                                 ? last
-                                : partition
-                                        .reader()
-                                        .transactions(
-                                                last,
-                                                Direction.FORWARD,
-                                                state.watermark().index(),
-                                                1)
+                                : log.transactions(last, Direction.FORWARD, 1)
                                         .getFirst()
                                         .transaction()
                                         .lastSequence();
@@ -141,7 +131,7 @@ final class BackupReads {
     private PartitionView stateWith(Partition partition, long sequence) {
         PartitionView state = partitions.requireLocal(partition).published();
         if (!state.readable() || state.lastSequence() < sequence) {
-            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+            throw new RefusedException(PartitionRefusals.unreadable(partition.id()));
         }
         return state;
     }
@@ -211,17 +201,12 @@ final class BackupReads {
 
     private TransactionPage read(Partition partition, ReadTransactionsRequest request) {
         requireHistory(partition, request.getHistory());
-        long lastIndex = stateWith(partition, request.getFromSequence()).watermark().index();
+        ConfirmedLog log =
+                ConfirmedLog.of(partition, stateWith(partition, request.getFromSequence()));
         TransactionPage.Builder page = TransactionPage.newBuilder();
         try {
             for (Entry entry :
-                    partition
-                            .reader()
-                            .transactions(
-                                    request.getFromSequence(),
-                                    Direction.FORWARD,
-                                    lastIndex,
-                                    PAGE_BYTES)) {
+                    log.transactions(request.getFromSequence(), Direction.FORWARD, PAGE_BYTES)) {
                 Transaction transaction = entry.transaction();
                 if (transaction.firstSequence() <= request.getLastSequence()) {
                     page.addTransactions(
@@ -237,7 +222,7 @@ final class BackupReads {
         // The replica may have been replaced meanwhile.
         requireHistory(partition, request.getHistory());
         if (page.getTransactionsCount() == 0) {
-            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+            throw new RefusedException(PartitionRefusals.unreadable(partition.id()));
         }
         return page.build();
     }
@@ -253,7 +238,7 @@ final class BackupReads {
     private void requireHistory(Partition partition, int history) {
         int current = stateWith(partition, -1).history();
         if (current < history) {
-            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+            throw new RefusedException(PartitionRefusals.unreadable(partition.id()));
         } else if (current > history) {
             throw new RefusedException(
                     Refusal.of(

@@ -51,9 +51,8 @@ record DerivedEvents(List<LogView> logs) {
     }
 
     private static boolean isErased(LogView log, long ordinal) {
-        long sequence = log.ordinals().lastUpTo(ordinal, log.lastSequence());
-        for (Entry entry :
-                log.reader().transactions(sequence, Direction.BACKWARD, log.lastIndex(), 1)) {
+        long sequence = log.confirmed().lastUpTo(ordinal, log.lastSequence());
+        for (Entry entry : log.confirmed().transactions(sequence, Direction.BACKWARD, 1)) {
             for (Events event = entry.transaction().events(); event.next(); ) {
                 if (Ordinals.of(log.partition().id(), entry.transaction(), event.place())
                         == ordinal) {
@@ -61,7 +60,6 @@ record DerivedEvents(List<LogView> logs) {
                 }
             }
         }
-        log.requireIntact();
         return false;
     }
 
@@ -105,7 +103,8 @@ record DerivedEvents(List<LogView> logs) {
     }
 
     private boolean exists(StreamKey stream) {
-        return ofKey(stream.partitionKey()).anyMatch(log -> log.last(stream).isPresent());
+        return ofKey(stream.partitionKey())
+                .anyMatch(log -> log.confirmed().last(stream).isPresent());
     }
 
     private Stream<LogView> ofKey(String key) {

@@ -1,13 +1,12 @@
 package io.ridgeline.runtime.erasure;
 
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.engine.order.OrdinalSearch;
 import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.state.PartitionView;
-import io.ridgeline.runtime.read.LogPresence;
 import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.ReadIndex;
-import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
@@ -17,7 +16,6 @@ import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.LogReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,15 +25,8 @@ import java.util.stream.LongStream;
 /// The log of a partition with all writes that were acknowledged before it was taken, after the
 /// transactions over several keys that were open then. Its methods block.
 ///
-/// @param partition may be read from another node
-/// @param lastIndex the last entry
-record LogView(
-        Partition partition,
-        PartitionTable table,
-        int history,
-        long lastIndex,
-        long lastSequence,
-        boolean hasEnded) {
+/// @param confirmed may be read from another node
+record LogView(ConfirmedLog confirmed, PartitionTable table, long lastSequence, boolean hasEnded) {
     static final int PAGE_BYTES = 256 << 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -46,55 +37,35 @@ record LogView(
                 reads.readIndexes()
                         .await(partition, new ReadIndexRequest.Level.Linearizable(""), TIMEOUT);
         if (partition.published().history() != before.history()) {
-            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+            throw new RefusedException(PartitionRefusals.unreadable(partition.id()));
         } else if (before.lacksCommitTimes()) {
             throw RefusedException.of(
                     ErrorCode.UPGRADE_REQUIRED,
                     "erasure needs a finished upgrade; upgrade all nodes, and run 'ridgeline upgrade finish'");
         }
         return new LogView(
-                partition,
+                ConfirmedLog.of(partition, before).upTo(end.index()),
                 reads.scope().partitions().table(),
-                before.history(),
-                end.index(),
                 end.lastSequence(),
                 end.end() != null);
     }
 
-    LogReader reader() {
-        return partition.reader();
+    Partition partition() {
+        return confirmed.partition();
+    }
+
+    int history() {
+        return confirmed.history();
     }
 
     /// {@return whether the partition has a key, or had it before its end}
     boolean hasKey(String key) {
         return table.allOfSlot(Slots.slotOf(key)).stream()
-                .anyMatch(owner -> owner.id().equals(partition.id()));
-    }
-
-    OrdinalSearch ordinals() {
-        return new OrdinalSearch(partition.id(), reader(), lastIndex);
-    }
-
-    /// Checks that the searches so far have seen the whole log.
-    ///
-    /// @throws RefusedException if it was deleted or replaced meanwhile
-    void requireIntact() {
-        LogPresence.require(partition, lastIndex);
-        if (partition.published().history() != history) {
-            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
-        }
-    }
-
-    /// {@return the last transaction of a stream}
-    Optional<Entry> last(StreamKey stream) {
-        List<Entry> last =
-                reader().stream(stream, Long.MAX_VALUE, Direction.BACKWARD, lastIndex, 1);
-        requireIntact();
-        return last.stream().findFirst();
+                .anyMatch(owner -> owner.id().equals(partition().id()));
     }
 
     Optional<Entry> lastErasure() {
-        return last(Erasure.STREAM);
+        return confirmed.last(Erasure.STREAM);
     }
 
     /// Passes on the transactions of a stream until the receiver returns false.
@@ -102,8 +73,7 @@ record LogView(
     /// @return whether it has reached the end
     boolean scan(StreamKey stream, Predicate<Entry> receiver) {
         for (long version = 0; ; ) {
-            List<Entry> page =
-                    reader().stream(stream, version, Direction.FORWARD, lastIndex, PAGE_BYTES);
+            List<Entry> page = confirmed.stream(stream, version, Direction.FORWARD, PAGE_BYTES);
             if (page.isEmpty() || !page.stream().allMatch(receiver)) {
                 return page.isEmpty();
             }

@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.erasure;
 
 import io.ridgeline.runtime.access.NoticeStreams;
-import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Events;
@@ -34,9 +34,7 @@ final class Notices {
         NavigableSet<Long> left = new TreeSet<>(Erasure.of(record).events().keySet());
         while (!left.isEmpty()) {
             long first = left.first();
-            for (Entry entry :
-                    log.reader()
-                            .transactions(first, Direction.FORWARD, log.lastIndex(), PAGE_BYTES)) {
+            for (Entry entry : log.confirmed().transactions(first, Direction.FORWARD, PAGE_BYTES)) {
                 Transaction transaction = entry.transaction();
                 for (Events event = transaction.events(); event.next(); ) {
                     if (left.remove(event.sequence()) && Selector.isOfClient(event.stream())) {
@@ -49,7 +47,7 @@ final class Notices {
                 }
             }
             if (left.contains(first)) {
-                throw new RefusedException(ReadRefusals.unreadable(log.partition().id()));
+                throw new RefusedException(PartitionRefusals.unreadable(log.partition().id()));
             }
         }
         return ranges.entrySet().stream()

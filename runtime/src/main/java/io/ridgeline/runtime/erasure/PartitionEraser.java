@@ -59,7 +59,7 @@ final class PartitionEraser {
     /// Erases the prepared copies of all transactions over several keys, if there are any.
     void erasePreparedCopies() {
         catchUp();
-        Transaction _ = append(log.lastIndex(), new TreeMap<>());
+        Transaction _ = append(log.confirmed().lastIndex(), new TreeMap<>());
     }
 
     /// Appends the notices that an interrupted call has left out. Only those of the last erasure
@@ -131,9 +131,7 @@ final class PartitionEraser {
     }
 
     private boolean exists(Transaction notice) {
-        return log.reader()
-                .event(notice.partitionKey(), notice.firstEvent().id(), log.lastIndex())
-                .isPresent();
+        return log.confirmed().event(notice.partitionKey(), notice.firstEvent().id()).isPresent();
     }
 
     private void appendNotice(Transaction notice) {

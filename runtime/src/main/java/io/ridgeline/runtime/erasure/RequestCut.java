@@ -58,11 +58,10 @@ record RequestCut(@Nullable Map<PartitionId, Long> lastOrdinals) {
         }
         List<LogView> owners = logs.stream().filter(log -> log.hasKey(KEY)).toList();
         for (LogView log : owners) {
-            Optional<EventLocation> found = log.reader().event(KEY, idOf(request), log.lastIndex());
+            Optional<EventLocation> found = log.confirmed().event(KEY, idOf(request));
             if (found.isPresent()) {
                 return decode(found.get().entry().transaction().firstEvent(), request);
             }
-            log.requireIntact();
         }
         // Older releases would show the stream to their readers.
         return request.getDryRun()
@@ -82,7 +81,7 @@ record RequestCut(@Nullable Map<PartitionId, Long> lastOrdinals) {
                         log.partition().id(),
                         log.hasEnded()
                                 ? Long.MAX_VALUE
-                                : log.ordinals().ordinalAt(log.lastSequence()));
+                                : log.confirmed().ordinalAt(log.lastSequence()));
             }
         }
         ByteWriter out = new ByteWriter(256);

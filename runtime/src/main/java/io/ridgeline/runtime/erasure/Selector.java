@@ -148,14 +148,11 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
 
     private static Scan inOneKey(Search search) {
         return (log, receiver) -> {
-            Search.Page page = log.reader().search(search, log.lastIndex(), LogView.PAGE_BYTES);
+            Search.Page page = log.confirmed().search(search, LogView.PAGE_BYTES);
             while (page.candidates().stream().allMatch(receiver) && !page.isLast()) {
                 page =
-                        log.reader()
-                                .search(
-                                        search.after(page.lastSequence()),
-                                        log.lastIndex(),
-                                        LogView.PAGE_BYTES);
+                        log.confirmed()
+                                .search(search.after(page.lastSequence()), LogView.PAGE_BYTES);
             }
         };
     }
@@ -164,13 +161,8 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
         return (log, receiver) -> {
             for (long next = 0; ; ) {
                 List<Entry> page =
-                        log.reader()
-                                .select(
-                                        selection,
-                                        next,
-                                        Direction.FORWARD,
-                                        log.lastIndex(),
-                                        LogView.PAGE_BYTES);
+                        log.confirmed()
+                                .select(selection, next, Direction.FORWARD, LogView.PAGE_BYTES);
                 if (page.isEmpty() || !page.stream().allMatch(receiver)) {
                     return;
                 }
@@ -185,9 +177,7 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
                 (_, event) -> isOfClient(event.stream()) && event.id().equals(id),
                 (log, receiver) -> {
                     boolean _ =
-                            (key == null
-                                            ? log.reader().keysOfEvent(id, log.lastIndex())
-                                            : List.of(key))
+                            (key == null ? log.confirmed().keysOfEvent(id) : List.of(key))
                                     .stream()
                                             .allMatch(each ->
                                                     lookUp(log, each, Set.of(id), receiver));
@@ -227,11 +217,7 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
             LogView log, String key, Set<UUID> ids, Predicate<Entry> receiver) {
         Set<Long> passed = new HashSet<>();
         for (UUID id : ids) {
-            Entry entry =
-                    log.reader()
-                            .event(key, id, log.lastIndex())
-                            .map(EventLocation::entry)
-                            .orElse(null);
+            Entry entry = log.confirmed().event(key, id).map(EventLocation::entry).orElse(null);
             if (entry != null && passed.add(entry.index()) && !receiver.test(entry)) {
                 return false;
             }
@@ -269,6 +255,5 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
                     }
                     return true;
                 });
-        log.requireIntact();
     }
 }

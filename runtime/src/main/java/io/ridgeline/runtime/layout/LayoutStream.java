@@ -8,6 +8,7 @@ import io.ridgeline.runtime.append.InternalAppend;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.command.CommandRefusals;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -41,7 +42,8 @@ record LayoutStream(NodeContext context, Partition partition) {
     /// @param lastIndex the last confirmed entry
     Tail read(long lastIndex) {
         for (Entry entry :
-                partition.reader().stream(KEY, Long.MAX_VALUE, Direction.BACKWARD, lastIndex, 1)) {
+                ConfirmedLog.of(partition, lastIndex).stream(
+                        KEY, Long.MAX_VALUE, Direction.BACKWARD, 1)) {
             Events event = entry.transaction().events();
             if (event.next()) {
                 return new Tail(

@@ -6,6 +6,7 @@ import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.call.StreamingCall.Step;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.KeyPartitions;
 import io.ridgeline.runtime.read.position.LocalPartitions;
@@ -107,7 +108,8 @@ final class BoundsReading implements Reading {
         for (Partition ancestor : ofKey.ancestors()) {
             bounds.addAncestors(
                     PartitionCursor.after(ancestor, null, -1)
-                            .positionAt(CallReadIndexes.readable(ancestor).lastVisibleSequence()));
+                            .positionAt(
+                                    ConfirmedLog.readableState(ancestor).lastVisibleSequence()));
         }
     }
 }

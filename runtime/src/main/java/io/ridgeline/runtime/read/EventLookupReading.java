@@ -5,12 +5,11 @@ import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.call.StreamingCall.Step;
-import io.ridgeline.runtime.read.cursor.HiddenEventLookup;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.Positions;
 import io.ridgeline.runtime.read.position.ReadIndexes;
-import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.RecordedEventWriter;
@@ -108,20 +107,13 @@ final class EventLookupReading implements Reading {
     }
 
     private List<String> keysOf(Partition partition, UUID id) {
-        long index = readableIndex(partition);
+        ConfirmedLog log = logOf(partition);
         // A node of an older release could name all keys only by sending its whole log.
-        List<String> keys =
-                partition.isLogRemote()
-                                && partition.published().logVersion() < Protocol.SAFE_DELETION
-                        ? partition
-                                .reader()
-                                .event(id, index)
-                                .map(found -> found.entry().transaction().partitionKey())
-                                .stream()
-                                .toList()
-                        : partition.reader().keysOfEvent(id, index);
-        LogPresence.require(partition, index);
-        return keys;
+        return partition.isLogRemote()
+                        && partition.published().logVersion() < Protocol.SAFE_DELETION
+                ? log.event(id).map(found -> found.entry().transaction().partitionKey()).stream()
+                        .toList()
+                : log.keysOfEvent(id);
     }
 
     /// Makes the call wait, in the partitions that it searches, until this replica has all events
@@ -151,22 +143,18 @@ final class EventLookupReading implements Reading {
         }
     }
 
-    private long readableIndex(Partition partition) {
-        if (!partition.published().readable()) {
-            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
-        }
-        long index = partition.published().watermark().index();
+    private ConfirmedLog logOf(Partition partition) {
+        ConfirmedLog log = ConfirmedLog.published(partition);
         return readIndexes.knows(partition)
-                ? Math.max(index, readIndexes.of(partition).index())
-                : index;
+                ? log.upTo(Math.max(log.lastIndex(), readIndexes.of(partition).index()))
+                : log;
     }
 
     /// {@return the event; empty also if it is trimmed, or the caller may not see it}
     private Optional<Found> find(Partition partition, String key, UUID id) {
-        long index = readableIndex(partition);
-        EventLocation location = partition.reader().event(key, id, index).orElse(null);
+        ConfirmedLog log = logOf(partition);
+        EventLocation location = log.event(key, id).orElse(null);
         if (location == null) {
-            LogPresence.require(partition, index);
             return Optional.empty();
         }
         Transaction transaction = location.entry().transaction();
@@ -174,10 +162,7 @@ final class EventLookupReading implements Reading {
             if (event.place() == location.place()) {
                 List<Found> visible = new ArrayList<>(1);
                 return context.access().canSee(event)
-                                && HiddenEventLookup.of(
-                                                transaction.streams().get(event.streamPlace()),
-                                                partition,
-                                                index)
+                                && log.hidden(transaction.streams().get(event.streamPlace()))
                                         .show(
                                                 transaction,
                                                 event,

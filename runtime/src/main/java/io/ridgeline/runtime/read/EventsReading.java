@@ -5,6 +5,7 @@ import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.runtime.call.StreamingCall.Step;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.merge.MergeStart;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.ReadIndex;
@@ -160,19 +161,11 @@ final class EventsReading implements Reading {
         ReadIndex.UpTo end =
                 current.partition().equals(part.partition())
                         ? readIndexes.of(part.partition())
-                        : ReadIndex.UpTo.of(CallReadIndexes.readable(current.partition()));
-        boolean any =
-                current.read(
-                        end,
-                        output.pageBytes(),
-                        (_, transaction, event) ->
-                                output.reserve(event)
-                                        && events.write(current, transaction, event, output));
-        if (!any && !part.following().isEmpty()) {
-            // A log that was just deleted for a rebuild seems empty, and the read must not go on
-            // without it.
-            CallReadIndexes.readable(current.partition());
-        }
-        return any;
+                        : ReadIndex.UpTo.of(ConfirmedLog.readableState(current.partition()));
+        return current.read(
+                end,
+                output.pageBytes(),
+                (_, transaction, event) ->
+                        output.reserve(event) && events.write(current, transaction, event, output));
     }
 }

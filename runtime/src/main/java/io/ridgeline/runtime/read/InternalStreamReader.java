@@ -2,7 +2,7 @@ package io.ridgeline.runtime.read;
 
 import io.ridgeline.runtime.read.cursor.EventSink;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
-import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.KeyPartitions;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndex;
@@ -61,19 +61,19 @@ public final class InternalStreamReader {
         return new InternalStreamReader(
                 partitions,
                 stream,
-                ReadIndex.UpTo.of(CallReadIndexes.readable(partitions.owner())));
+                ReadIndex.UpTo.of(ConfirmedLog.readableState(partitions.owner())));
     }
 
     /// {@return the version that the next event gets}
     ///
     /// @throws RefusedException if the replica cannot be read
     public long nextVersion() {
-        return checked(() -> partitions.nextVersion(stream, end.index()));
+        return refusingFailures(() -> partitions.nextVersion(stream, end.index()));
     }
 
     /// {@return the lowest version that is not trimmed; `Long.MAX_VALUE` after a tombstone}
     public long firstVersion() {
-        return checked(() -> partitions.firstVersion(stream, end.index()));
+        return refusingFailures(() -> partitions.firstVersion(stream, end.index()));
     }
 
     /// {@return the partitions that have had its key, oldest first}
@@ -83,15 +83,12 @@ public final class InternalStreamReader {
 
     /// {@return the stored event with an id under the stream's key}
     public Optional<Events> find(UUID id) {
-        return checked(() ->
+        return refusingFailures(() ->
                 partitions.all().reversed().stream()
                         .flatMap(partition ->
-                                partition
-                                        .reader()
-                                        .event(
-                                                stream.partitionKey(),
-                                                id,
-                                                partitions.lastIndex(partition, end.index()))
+                                partitions
+                                        .logOf(partition, end.index())
+                                        .event(stream.partitionKey(), id)
                                         .stream())
                         .findFirst()
                         .map(InternalStreamReader::eventAt));
@@ -124,17 +121,13 @@ public final class InternalStreamReader {
     }
 
     private boolean readPage(PartitionCursor cursor, int bytesMax, EventSink sink) {
-        return checked(
+        return refusingFailures(
                 () -> cursor.read(partitions.endOf(cursor.partition(), end), bytesMax, sink));
     }
 
-    /// A log that was deleted for a rebuild seems empty, so a result counts only if the replicas
-    /// are still readable.
-    private <T> T checked(Supplier<T> query) {
+    private static <T> T refusingFailures(Supplier<T> query) {
         try {
-            T result = query.get();
-            partitions.all().forEach(CallReadIndexes::readable);
-            return result;
+            return query.get();
         } catch (StorageException e) {
             throw new RefusedException(Refusal.storageFailed(e));
         }

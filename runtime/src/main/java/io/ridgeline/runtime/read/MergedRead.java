@@ -6,6 +6,7 @@ import io.ridgeline.engine.order.LogMerge;
 import io.ridgeline.engine.order.MergeRange;
 import io.ridgeline.runtime.call.StreamingCall.Step;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.merge.MergeContext;
 import io.ridgeline.runtime.read.merge.MergeStart;
 import io.ridgeline.runtime.read.merge.PartitionMerge;
@@ -180,7 +181,7 @@ final class MergedRead implements AutoCloseable {
         @Override
         public void onEnded(PartitionEnd end) {
             if (!isClosing) {
-                CallReadIndexes.readable(cursor.partition());
+                ConfirmedLog.readableState(cursor.partition());
                 Objects.requireNonNull(output)
                         .send(
                                 ReadResponse.newBuilder()

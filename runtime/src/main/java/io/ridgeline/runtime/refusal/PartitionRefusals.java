@@ -30,6 +30,15 @@ public final class PartitionRefusals {
                 .with("retry_after_millis", Math.max(1, retryAfterMillis));
     }
 
+    /// {@return the error for a partition that is temporarily not readable}
+    public static Refusal unreadable(PartitionId partition) {
+        return Refusal.of(
+                        ErrorCode.NOT_READY,
+                        "partition %s is not readable on this node now; try again, or ask another node"
+                                .formatted(partition))
+                .in(partition);
+    }
+
     /// {@return the error for a partition that does not exist}
     public static Refusal unknown(PartitionId partition) {
         return Refusal.of(ErrorCode.NOT_FOUND, "no partition " + partition).in(partition);

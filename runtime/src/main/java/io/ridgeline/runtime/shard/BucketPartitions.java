@@ -109,6 +109,9 @@ final class BucketPartitions {
             partition.onLockOverdue(overdue.lock());
         } else if (event instanceof EngineEvent.Begun) {
             begun.add(partition);
+        } else if (event instanceof EngineEvent.BecameBlank
+                && partition.published().watermark().index() > 0) {
+            partition.onDeleting();
         } else if (event instanceof EngineEvent.ReplicaRemoved) {
             partition.onRemoved();
             published.add(partition);

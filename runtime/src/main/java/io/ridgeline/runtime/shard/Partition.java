@@ -30,6 +30,13 @@ public sealed class Partition {
         void onPublished(Partition partition);
     }
 
+    /// The last time that this node has deleted its log of the partition.
+    ///
+    /// @param count the number of deletions since the node has started
+    /// @param history that of the deleted log
+    /// @param lastIndex the highest index of that history that this node had known to be confirmed
+    public record Deletion(int count, int history, long lastIndex) {}
+
     private final PartitionId id;
     private final ShardLoop loop;
     private final List<Partition> parents;
@@ -42,6 +49,7 @@ public sealed class Partition {
     private volatile List<NodeId> replicas;
     private volatile @Nullable LogReader reader;
     private volatile boolean isLearner;
+    private volatile Deletion lastDeletion = new Deletion(0, 0, 0);
 
     /// The coordinator, if only other nodes have replicas and the cluster has a layout.
     private volatile @Nullable NodeId remoteCoordinator;
@@ -191,7 +199,13 @@ public sealed class Partition {
         return loop.isStorageRemote();
     }
 
-    /// {@return the reader of the local log}
+    /// {@return the last deletion of the local log}
+    public Deletion lastDeletion() {
+        return lastDeletion;
+    }
+
+    /// {@return the reader of the local log} It answers from whatever the storage has, so features
+    /// use `ConfirmedLog` instead.
     ///
     /// @throws StorageException of kind `REMOVED` if the partition is not [local][#isLocal], which
     ///   can change at any time
@@ -281,7 +295,21 @@ public sealed class Partition {
         remoteCoordinator = published.coordinator();
         isLearner = true;
         reader = null;
-        published = published.removed();
+        onDeleting();
+    }
+
+    /// Warns the readers before the log is deleted. The engine publishes that only after its turn.
+    void onDeleting() {
+        PartitionView state = published;
+        Deletion before = lastDeletion;
+        published = state.removed();
+        // A log can be deleted again before it is rebuilt.
+        long earlierIndex = before.history() == state.history() ? before.lastIndex() : 0;
+        lastDeletion =
+                new Deletion(
+                        before.count() + 1,
+                        state.history(),
+                        Math.max(earlierIndex, state.watermark().index()));
     }
 
     /// Tells the listeners that there may be new events.

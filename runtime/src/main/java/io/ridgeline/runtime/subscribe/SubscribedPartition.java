@@ -5,10 +5,10 @@ import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.read.cursor.EventSink;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
-import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.ReadIndex;
-import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.read.position.StreamVersionLookup;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.StreamKey;
@@ -130,7 +130,7 @@ final class SubscribedPartition {
         PartitionView published = cursor.partition().published();
         cursor.requireValid();
         if (!published.readable()) {
-            throw new RefusedException(ReadRefusals.unreadable(cursor.partition().id()));
+            throw new RefusedException(PartitionRefusals.unreadable(cursor.partition().id()));
         }
         return readSequence < published.lastVisibleSequence() || !isAtEnd;
     }
@@ -161,8 +161,7 @@ final class SubscribedPartition {
         long before = cursor.next();
         boolean any = cursor.read(ReadIndex.UpTo.of(published), pageBytes, sink);
         if (!any || cursor.next() == before) {
-            // Nothing is left below the watermark, unless the log was just deleted for a rebuild.
-            CallReadIndexes.readable(partition());
+            // Nothing is left below the watermark.
             readSequence = Math.max(readSequence, published.lastVisibleSequence());
             isAtEnd = true;
             return false;
@@ -227,14 +226,12 @@ final class SubscribedPartition {
         } else if (!isBlocked && taken >= sentSequence) {
             return Backlog.NONE;
         }
-        StreamVersionLookup versions = new StreamVersionLookup(stream);
-        long index = now.watermark().index();
+        StreamVersionLookup versions =
+                new StreamVersionLookup(ConfirmedLog.of(partition(), now), stream);
         try {
-            long first =
-                    Math.max(firstVersion, versions.firstVersionAfter(partition(), taken, index));
+            long first = Math.max(firstVersion, versions.firstVersionAfter(taken));
             return new Backlog(
-                    Math.max(0, versions.nextVersion(partition(), index) - first),
-                    versions.sequence(partition(), first, index));
+                    Math.max(0, versions.nextVersion() - first), versions.sequence(first));
         } catch (RefusedException | StorageException _) {
             // The subscription runs into the same error, and continues on another node.
             return Backlog.NONE;

@@ -1,6 +1,8 @@
 package io.ridgeline.runtime.subscribe;
 
 import io.ridgeline.runtime.call.StreamingCall;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
+import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Entry;
@@ -85,7 +87,8 @@ final class SubscriptionNotifier implements Partition.Listener {
     private synchronized void wakeCalls() {
         scheduled.set(false);
         partitionCalls.forEach(StreamingCall::wake);
-        long lastIndex = partition.published().watermark().index();
+        ConfirmedLog log = ConfirmedLog.published(partition);
+        long lastIndex = log.lastIndex();
         if (streamCalls.isEmpty()) {
             return;
         }
@@ -99,15 +102,14 @@ final class SubscriptionNotifier implements Partition.Listener {
         }
         try {
             while (notifiedIndex < lastIndex) {
-                List<Entry> entries =
-                        partition.reader().entries(notifiedIndex + 1, lastIndex, PAGE_BYTES_MAX);
+                List<Entry> entries = log.entries(notifiedIndex + 1, PAGE_BYTES_MAX);
                 if (entries.isEmpty()) {
                     throw new IllegalStateException("no entry at " + (notifiedIndex + 1));
                 }
                 entries.forEach(this::wakeStreams);
                 notifiedIndex = entries.getLast().index();
             }
-        } catch (StorageException e) {
+        } catch (RefusedException | StorageException _) {
             // Each call runs into the same error, and reports it to its client.
             wakeAllStreams();
             notifiedIndex = lastIndex;

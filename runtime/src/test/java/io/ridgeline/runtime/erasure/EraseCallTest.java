@@ -6,6 +6,7 @@ import io.grpc.Deadline;
 import io.ridgeline.api.v1.EraseRequest;
 import io.ridgeline.api.v1.EraseResponse;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.QuietLoop;
@@ -32,10 +33,6 @@ class EraseCallTest {
     private final List<Entry> entries = new ArrayList<>();
 
     private final class Reader extends QuietLoop.UnusedReader {
-        @Override
-        public List<Entry> entries(long firstIndex, long lastIndex, int bytesMax) {
-            return entries.subList((int) firstIndex - 1, (int) lastIndex);
-        }
 
         @Override
         public List<Entry> stream(
@@ -78,7 +75,9 @@ class EraseCallTest {
         Partition partition = QuietLoop.withLog(PARTITION, new Reader());
         PartitionTable table =
                 new PartitionTable(QuietLoop.CLUSTER, List.of(partition), _ -> PARTITION);
-        LogView log = new LogView(partition, table, 0, entries.size(), entries.size() - 1, false);
+        QuietLoop.publish(partition, 0, entries.size());
+        LogView log =
+                new LogView(ConfirmedLog.published(partition), table, entries.size() - 1, false);
         EraseRequest request =
                 EraseRequest.newBuilder()
                         .setPartitionKey("shop")

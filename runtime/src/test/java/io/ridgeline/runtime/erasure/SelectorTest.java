@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.EraseRequest;
 import io.ridgeline.runtime.access.CallAccess;
-import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
@@ -56,15 +57,16 @@ class SelectorTest {
     @Test
     void noSelectionTakesALogThatIsBeingRebuiltForOneWithoutMatches() {
         Partition partition = QuietLoop.withLog(new PartitionId(0), new Emptied());
+        QuietLoop.publish(partition, 0, 7);
         LogView log =
                 new LogView(
-                        partition,
+                        ConfirmedLog.published(partition),
                         new PartitionTable(
                                 QuietLoop.CLUSTER, List.of(partition), _ -> partition.id()),
-                        0,
-                        7,
-                        5,
+                        6,
                         false);
+        QuietLoop.announceDeletion(partition);
+        QuietLoop.publish(partition, 0, 0);
         ByteString id = ByteString.copyFrom(new byte[16]);
         for (EraseRequest.SelectionCase kind :
                 EnumSet.complementOf(EnumSet.of(EraseRequest.SelectionCase.SELECTION_NOT_SET))) {
@@ -89,7 +91,8 @@ class SelectorTest {
                             RefusedException.class,
                             e ->
                                     assertThat(e.refusal())
-                                            .isEqualTo(ReadRefusals.unreadable(partition.id())));
+                                            .isEqualTo(
+                                                    PartitionRefusals.unreadable(partition.id())));
         }
         assertThatThrownBy(log::lastErasure).isInstanceOf(RefusedException.class);
     }

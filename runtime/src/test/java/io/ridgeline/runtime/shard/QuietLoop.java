@@ -12,6 +12,9 @@ import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.QuorumInUse;
+import io.ridgeline.engine.state.Role;
+import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.refusal.Addresses;
@@ -27,6 +30,7 @@ import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogBucket;
+import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.transport.Lane;
@@ -95,6 +99,30 @@ public final class QuietLoop {
     /// Publishes the state of a partition, like its shard.
     public static void publish(Partition partition, PartitionView state) {
         partition.publish(state);
+    }
+
+    /// Publishes a readable state, in which each entry has one event.
+    public static void publish(Partition partition, int history, long lastIndex) {
+        partition.publish(
+                new PartitionView(
+                        null,
+                        1,
+                        history,
+                        new LogPosition(lastIndex, 1),
+                        lastIndex - 1,
+                        Role.FOLLOWING,
+                        true,
+                        SkippedEvents.NONE,
+                        List.of(),
+                        QuorumInUse.UNKNOWN,
+                        null,
+                        null,
+                        0));
+    }
+
+    /// Announces that the log of a partition is about to be deleted, like its shard.
+    public static void announceDeletion(Partition partition) {
+        partition.onDeleting();
     }
 
     private static ShardSettings settings(SortedMap<PartitionId, List<NodeId>> replicas) {

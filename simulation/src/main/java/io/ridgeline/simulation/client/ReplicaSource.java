@@ -2,6 +2,7 @@ package io.ridgeline.simulation.client;
 
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.order.MergeSource;
+import io.ridgeline.engine.order.OrdinalSearch;
 import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionView;
@@ -72,7 +73,12 @@ public abstract class ReplicaSource implements MergeSource {
     }
 
     @Override
-    public LogReader reader() {
+    public long lastUpTo(long ordinal, long lastSequence, Extent extent) {
+        return new OrdinalSearch(partition, reader(), extent.lastIndex())
+                .lastUpTo(ordinal, lastSequence);
+    }
+
+    private LogReader reader() {
         return Objects.requireNonNull(Objects.requireNonNull(replica).reader(partition));
     }
 

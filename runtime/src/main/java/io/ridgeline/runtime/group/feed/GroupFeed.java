@@ -5,7 +5,6 @@ import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.engine.group.dispatch.EventFeed;
 import io.ridgeline.engine.order.LogMerge;
-import io.ridgeline.engine.order.OrdinalSearch;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.call.ReadFailures;
@@ -13,6 +12,7 @@ import io.ridgeline.runtime.call.ThreadLocalOutput;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.merge.MergeContext;
 import io.ridgeline.runtime.read.merge.MergeStart;
 import io.ridgeline.runtime.read.merge.PartitionMerge;
@@ -162,7 +162,7 @@ public final class GroupFeed implements EventFeed {
             if (leftOutUpTo > reached) {
                 PartitionView state = partition.published();
                 passed =
-                        new OrdinalSearch(id, partition.reader(), state.watermark().index())
+                        ConfirmedLog.of(partition, state)
                                 .lastUpTo(leftOutUpTo, state.lastVisibleSequence());
             }
             cursor = PartitionCursor.after(partition, null, passed);

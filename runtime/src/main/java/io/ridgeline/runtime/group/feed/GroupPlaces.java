@@ -4,10 +4,10 @@ import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GroupStart;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.Position;
-import io.ridgeline.engine.order.OrdinalSearch;
 import io.ridgeline.engine.request.TransactionAttempt;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.merge.MergeStart;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.LocalPartitions;
@@ -24,7 +24,6 @@ import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Selection;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -151,7 +150,7 @@ public final class GroupPlaces {
                                     ? Long.MAX_VALUE
                                     : sequences.getOrDefault(partition.id(), -1L));
             if (sequence >= 0) {
-                places.add(place(partition, sequence, end.index()));
+                places.add(place(ConfirmedLog.of(partition, end.index()), sequence));
             }
         }
         return places;
@@ -174,22 +173,20 @@ public final class GroupPlaces {
         }
     }
 
-    private static Place place(Partition partition, long sequence, long lastIndex) {
-        LogReader reader = partition.reader();
-        long ordinal = new OrdinalSearch(partition.id(), reader, lastIndex).ordinalAt(sequence);
+    private static Place place(ConfirmedLog log, long sequence) {
         return new Place(
-                partition,
-                ordinal,
-                reader.transactions(sequence, Direction.FORWARD, lastIndex, 1).stream()
+                log.partition(),
+                log.ordinalAt(sequence),
+                log.transactions(sequence, Direction.FORWARD, 1).stream()
                         .limit(1)
-                        .flatMap(entry -> partsOf(entry, reader, lastIndex))
+                        .flatMap(entry -> partsOf(entry, log))
                         .flatMap(part -> part.streams().stream())
                         .toList());
     }
 
     /// {@return the parts of a transaction up to an entry} Several of its keys can share a
     /// partition, and a position names only the last one.
-    private static Stream<Transaction> partsOf(Entry last, LogReader reader, long lastIndex) {
+    private static Stream<Transaction> partsOf(Entry last, ConfirmedLog log) {
         List<Transaction> parts = new ArrayList<>(List.of(last.transaction()));
         for (Tag tag : last.transaction().firstEvent().tags()) {
             if (tag.key().equals(TransactionAttempt.TAG)) {
@@ -198,8 +195,7 @@ public final class GroupPlaces {
                                 List.of(),
                                 new Query(List.of(new Query.Item(List.of(), List.of(tag)))));
                 for (long next = last.transaction().firstSequence() - 1; next >= 0; ) {
-                    List<Entry> page =
-                            reader.select(tagged, next, Direction.BACKWARD, lastIndex, PAGE_BYTES);
+                    List<Entry> page = log.select(tagged, next, Direction.BACKWARD, PAGE_BYTES);
                     page.stream()
                             .map(Entry::transaction)
                             .filter(each -> each.firstEvent().tags().contains(tag))

@@ -5,9 +5,8 @@ import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.LocalPartitions;
-import io.ridgeline.runtime.read.position.ReadRefusals;
-import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.thread.TimerThread;
 import io.ridgeline.spi.PartitionId;
@@ -226,13 +225,8 @@ public final class NewEventWatcher {
 
         for (long next = before.sequence() + 1; next <= end.sequence(); ) {
             List<Entry> page =
-                    partition
-                            .reader()
-                            .transactions(
-                                    next, Direction.FORWARD, state.watermark().index(), PAGE_BYTES);
-            if (page.isEmpty()) {
-                throw new RefusedException(ReadRefusals.unreadable(partition.id()));
-            }
+                    ConfirmedLog.of(partition, state)
+                            .transactions(next, Direction.FORWARD, PAGE_BYTES);
             page.forEach(entry -> match(entry.transaction()));
             next = page.getLast().transaction().lastSequence() + 1;
         }

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.read.cursor;
 
 import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.StreamVersionLookup;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.Query;
@@ -29,15 +30,13 @@ final class FewStreams {
 
     private static final StreamKey START = new StreamKey("", "");
 
-    private final Partition partition;
     private final boolean isForward;
     private final List<String> prefixes;
 
     /// False once it is known that another index, or none, must be used.
     private boolean mayHelp;
 
-    FewStreams(Partition partition, Direction direction, Selection selection) {
-        this.partition = partition;
+    FewStreams(Direction direction, Selection selection) {
         this.isForward = direction == Direction.FORWARD;
         this.prefixes = selection.streamPrefixes();
         mayHelp =
@@ -59,38 +58,36 @@ final class FewStreams {
     /// reading does not suit the filter} May block on the disk.
     ///
     /// @param eventsLeft the number of events of the partition from that sequence on
-    Optional<List<Entry>> read(long sequence, long eventsLeft, long lastIndex, int bytesMax) {
+    Optional<List<Entry>> read(ConfirmedLog log, long sequence, long eventsLeft, int bytesMax) {
         if (!mayHelp || eventsLeft < EVENTS_MIN) {
             return Optional.empty();
         }
-        Optional<Set<StreamKey>> streams = streams(lastIndex);
+        Optional<Set<StreamKey>> streams = streams(log);
         mayHelp = streams.isPresent();
-        return streams.map(found -> merge(found, sequence, lastIndex, bytesMax));
+        return streams.map(found -> merge(log, found, sequence, bytesMax));
     }
 
     /// {@return all streams with the prefixes; none if they are many, or unknown}
-    private Optional<Set<StreamKey>> streams(long lastIndex) {
+    private Optional<Set<StreamKey>> streams(ConfirmedLog own) {
         Set<StreamKey> streams = new LinkedHashSet<>();
-        for (Partition log : partition.withAncestors()) {
-            PartitionView state = log.published();
+        for (Partition partition : own.partition().withAncestors()) {
+            PartitionView state = partition.published();
             // After a loss, also one before a backup, a stream may lack its version 0.
             if (state.history() > 0
                     || state.origin() != null
-                    || !log.servesReads()
+                    || !partition.servesReads()
                     || !state.readable()) {
                 return Optional.empty();
             }
-            long last = log.equals(partition) ? lastIndex : state.watermark().index();
-            if (!log.equals(partition) && state.end() == null) {
+            boolean isAncestor = !partition.equals(own.partition());
+            if (isAncestor && state.end() == null) {
                 return Optional.empty();
             }
+            ConfirmedLog log = isAncestor ? ConfirmedLog.of(partition, state) : own;
             for (String prefix : prefixes) {
-                Optional<List<StreamKey>> found =
-                        log.reader().streams(prefix, START, last, STREAMS_MAX + 1);
+                Optional<List<StreamKey>> found = log.streams(prefix, START, STREAMS_MAX + 1);
                 found.ifPresent(streams::addAll);
-                if (found.isEmpty()
-                        || streams.size() > STREAMS_MAX
-                        || !log.published().readable()) {
+                if (found.isEmpty() || streams.size() > STREAMS_MAX) {
                     return Optional.empty();
                 }
             }
@@ -99,25 +96,24 @@ final class FewStreams {
     }
 
     /// The page ends where the first of the streams has used up its share of the size.
-    private List<Entry> merge(Set<StreamKey> streams, long sequence, long lastIndex, int bytesMax) {
+    private List<Entry> merge(
+            ConfirmedLog log, Set<StreamKey> streams, long sequence, int bytesMax) {
         NavigableMap<Long, Entry> byIndex = new TreeMap<>();
         long first = 0;
-        long last = lastIndex;
+        long last = log.lastIndex();
         for (StreamKey stream : streams) {
             long bytesLeft = bytesMax / streams.size() + 1L;
             long after =
-                    new StreamVersionLookup(stream)
-                            .firstVersionAfter(
-                                    partition, isForward ? sequence - 1 : sequence, lastIndex);
+                    new StreamVersionLookup(log, stream)
+                            .firstVersionAfter(isForward ? sequence - 1 : sequence);
             long version = isForward ? after : after - 1;
             List<Entry> part;
             do {
                 part =
-                        partition.reader().stream(
+                        log.stream(
                                 stream,
                                 version,
                                 isForward ? Direction.FORWARD : Direction.BACKWARD,
-                                lastIndex,
                                 (int) bytesLeft);
                 for (Entry entry : part) {
                     byIndex.put(entry.index(), entry);

@@ -5,10 +5,10 @@ import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.order.MergeSource;
 import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.query.QueryCursor;
-import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.ReadIndex;
-import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.read.position.StreamVersionLookup;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.KeyHashes;
@@ -17,7 +17,6 @@ import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.StreamEntries;
 import java.util.List;
@@ -32,8 +31,8 @@ public final class PartitionCursor {
     private final @Nullable StreamKey stream;
     private final Direction direction;
 
-    /// The history in which the position was checked.
-    private final int history;
+    /// The log in the history in which the position was checked.
+    private final ConfirmedLog start;
 
     private final EventWriter writer;
 
@@ -60,8 +59,8 @@ public final class PartitionCursor {
         this.stream = stream;
         this.direction = direction;
         this.next = next;
-        this.history = partition.published().history();
-        this.writer = new EventWriter(partition.id(), history);
+        this.start = ConfirmedLog.published(partition);
+        this.writer = new EventWriter(partition.id(), history());
     }
 
     /// {@return a forward cursor that starts after a sequence of the partition}
@@ -102,7 +101,7 @@ public final class PartitionCursor {
     /// calls must name the same filter.
     public void narrowTo(EventFilter filter) {
         if (filtered == null && stream == null && query == null) {
-            filtered = FilteredLog.of(partition, direction, filter);
+            filtered = FilteredLog.of(direction, filter);
         }
     }
 
@@ -124,7 +123,7 @@ public final class PartitionCursor {
         PartitionEnd end = partition.published().end();
         return PartitionPosition.newBuilder()
                 .setPartition(partition.id().value())
-                .setHistory(history)
+                .setHistory(history())
                 .setSequence(end == null ? sequence : Math.min(sequence, end.lastSequence()))
                 .build();
     }
@@ -148,7 +147,12 @@ public final class PartitionCursor {
 
     /// {@return the history in which the position was checked}
     public int history() {
-        return history;
+        return start.history();
+    }
+
+    /// {@return the log of that history, up to a confirmed index}
+    public ConfirmedLog logUpTo(long lastIndex) {
+        return start.upTo(lastIndex);
     }
 
     public @Nullable StreamKey stream() {
@@ -160,8 +164,8 @@ public final class PartitionCursor {
     ///
     /// @throws RefusedException to make the client ask again
     public void requireValid() {
-        if (!partition.servesReads() || partition.published().history() != history) {
-            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+        if (!partition.servesReads() || partition.published().history() != history()) {
+            throw new RefusedException(PartitionRefusals.unreadable(partition.id()));
         }
     }
 
@@ -197,35 +201,25 @@ public final class PartitionCursor {
     /// {@return the transactions of the whole partition from a sequence on} Does not move the
     /// cursor. May block on the disk.
     public MergeSource.Page page(long sequence, ReadIndex.UpTo end, int bytesMax) {
+        ConfirmedLog log = logUpTo(end.index());
         List<Entry> entries =
                 filtered == null
-                        ? partition
-                                .reader()
-                                .transactions(sequence, direction, end.index(), bytesMax)
-                        : filtered.read(sequence, end, bytesMax);
-        if (entries.isEmpty()) {
-            // A log that was just deleted for a rebuild seems empty.
-            CallReadIndexes.readable(partition);
-        }
-        return new MergeSource.Page(
-                entries, HiddenEventLookup.among(entries, partition, end.index()));
+                        ? log.transactions(sequence, direction, bytesMax)
+                        : filtered.read(log, sequence, end.lastSequence(), bytesMax);
+        return new MergeSource.Page(entries, log.hiddenAmong(entries));
     }
 
     private boolean readKey(QueryCursor matches, ReadIndex.UpTo end, int bytesMax, EventSink sink) {
         if (matches.position() >= end.lastSequence()) {
             return false;
         }
-        matches.read(
-                partition.reader(),
-                end.index(),
-                end.lastSequence(),
-                bytesMax,
-                entries -> HiddenEventLookup.among(entries, partition, end.index()),
-                (transaction, event) -> sink.accept(partition, transaction, event));
-        if (!partition.published().readable()) {
-            // A log that was just deleted for a rebuild has no matches, which proves nothing.
-            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
-        }
+        logUpTo(end.index())
+                .readMatches(
+                        matches,
+                        end.lastSequence(),
+                        bytesMax,
+                        (transaction, event) -> sink.accept(partition, transaction, event));
+
         next = matches.position() + 1;
         return true;
     }
@@ -234,14 +228,12 @@ public final class PartitionCursor {
         if (lastIndex == exhaustedIndex) {
             return false;
         }
+        ConfirmedLog log = logUpTo(lastIndex);
         if (afterSequence >= 0) {
-            next =
-                    new StreamVersionLookup(key)
-                            .firstVersionAfter(partition, afterSequence, lastIndex);
+            next = new StreamVersionLookup(log, key).firstVersionAfter(afterSequence);
             afterSequence = -1;
         }
-        LogReader reader = partition.reader();
-        HiddenEvents hidden = HiddenEventLookup.of(key, partition, lastIndex);
+        HiddenEvents hidden = log.hidden(key);
         if (next < hidden.firstVersion(key)) {
             if (direction == Direction.BACKWARD) {
                 return false;
@@ -250,10 +242,9 @@ public final class PartitionCursor {
             writer.onGap();
         }
         if (direction == Direction.BACKWARD) {
-            return readEntries(
-                    reader.stream(key, next, direction, lastIndex, bytesMax), hidden, sink);
+            return readEntries(log.stream(key, next, direction, bytesMax), hidden, sink);
         }
-        StreamEntries page = reader.streamPage(key, next, lastIndex, bytesMax);
+        StreamEntries page = log.streamPage(key, next, bytesMax);
         if (!readEntries(page.entries(), hidden, sink)) {
             return false;
         }

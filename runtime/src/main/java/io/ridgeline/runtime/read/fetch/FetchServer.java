@@ -6,11 +6,11 @@ import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.call.ReadFailures;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.fetch.FetchCodec.Kind;
-import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.read.position.ReadIndexes;
-import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
@@ -19,7 +19,6 @@ import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EventLocation;
-import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.Selection;
 import java.nio.ByteBuffer;
@@ -75,55 +74,45 @@ final class FetchServer {
             writeReadIndex(partition, history, in, out);
             return;
         }
-        long lastIndex = in.size();
-        requireConfirmed(partition, history, lastIndex);
-        read(kind, partition.reader(), lastIndex, in, out);
-        // A log that was deleted for a rebuild meanwhile seems empty.
-        requireConfirmed(partition, history, lastIndex);
+        read(kind, confirmed(partition, history, in.size()), in, out);
     }
 
-    private static void requireConfirmed(Partition partition, int history, long lastIndex) {
-        PartitionView state = CallReadIndexes.readable(partition);
+    /// The caller may have its index from another replica.
+    private static ConfirmedLog confirmed(Partition partition, int history, long lastIndex) {
+        PartitionView state = ConfirmedLog.readableState(partition);
         if (state.history() != history || state.watermark().index() < lastIndex) {
-            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+            throw new RefusedException(PartitionRefusals.unreadable(partition.id()));
         }
+        return ConfirmedLog.of(partition, state).upTo(lastIndex);
     }
 
-    private static void read(
-            Kind kind, LogReader reader, long lastIndex, ByteReader in, ByteWriter out) {
+    private static void read(Kind kind, ConfirmedLog log, ByteReader in, ByteWriter out) {
         switch (kind) {
-            case ENTRIES -> writePage(reader.entries(in.size(), lastIndex, pageBytes(in)), out);
+            case ENTRIES -> writePage(log.entries(in.size(), pageBytes(in)), out);
             case TRANSACTIONS ->
                     writePage(
-                            reader.transactions(
-                                    in.zigzag(),
-                                    FetchCodec.direction(in),
-                                    lastIndex,
-                                    pageBytes(in)),
+                            log.transactions(in.zigzag(), FetchCodec.direction(in), pageBytes(in)),
                             out);
             case STREAM ->
                     writePage(
-                            reader.stream(
+                            log.stream(
                                     FetchCodec.stream(in),
                                     in.zigzag(),
                                     FetchCodec.direction(in),
-                                    lastIndex,
                                     pageBytes(in)),
                             out);
             case SELECT ->
                     writePage(
-                            reader.select(
+                            log.select(
                                     new Selection(in.strings(), QueryCodec.decode(in)),
                                     in.zigzag(),
                                     FetchCodec.direction(in),
-                                    lastIndex,
                                     pageBytes(in)),
                             out);
             case SEARCH -> {
                 Search.Page page =
-                        reader.search(
+                        log.search(
                                 new Search(in.string(), QueryCodec.decode(in), in.zigzag()),
-                                lastIndex,
                                 pageBytes(in));
                 List<Entry> sent = writePage(page.candidates(), out);
                 boolean isWhole = sent.size() == page.candidates().size();
@@ -136,9 +125,7 @@ final class FetchServer {
             }
             case EVENT -> {
                 Optional<EventLocation> found =
-                        in.flag()
-                                ? reader.event(in.string(), in.uuid(), lastIndex)
-                                : reader.event(in.uuid(), lastIndex);
+                        in.flag() ? log.event(in.string(), in.uuid()) : log.event(in.uuid());
                 FetchCodec.optional(
                         found.orElse(null),
                         out,
@@ -147,12 +134,10 @@ final class FetchServer {
                             out.varint(location.place());
                         });
             }
-            case EVENT_KEYS -> out.strings(reader.keysOfEvent(in.uuid(), lastIndex));
+            case EVENT_KEYS -> out.strings(log.keysOfEvent(in.uuid()));
             case FIRST_VERSIONS ->
                     FetchCodec.list(
-                            reader.firstVersions(
-                                            Set.copyOf(FetchCodec.list(in, FetchCodec::stream)),
-                                            lastIndex)
+                            log.firstVersions(Set.copyOf(FetchCodec.list(in, FetchCodec::stream)))
                                     .entrySet(),
                             out,
                             (first, _) -> {
@@ -192,7 +177,7 @@ final class FetchServer {
                 System.nanoTime() + timeoutNanos,
                 index -> ReadIndexes.afterPublishing(partition, () -> found.complete(index)));
         // A shard that has stopped does not answer.
-        ReadIndex stopped = new ReadIndex.Refused(ReadRefusals.unreadable(partition.id()));
+        ReadIndex stopped = new ReadIndex.Refused(PartitionRefusals.unreadable(partition.id()));
         switch (found.completeOnTimeout(
                         stopped, timeoutNanos + TimeUnit.SECONDS.toNanos(1), TimeUnit.NANOSECONDS)
                 .join()) {

@@ -132,6 +132,11 @@ final class FetchedPartition extends Partition.View implements ReadIndexes.Elsew
     }
 
     @Override
+    public Deletion lastDeletion() {
+        return local.lastDeletion();
+    }
+
+    @Override
     public LogReader reader() {
         return isElsewhere() ? remoteReader : local.reader();
     }

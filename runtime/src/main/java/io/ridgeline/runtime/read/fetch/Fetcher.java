@@ -12,7 +12,7 @@ import io.ridgeline.runtime.read.fetch.FetchedPartition.Remote;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.read.position.ReadIndexes;
-import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.NodeId;
@@ -297,7 +297,7 @@ public final class Fetcher implements LocalPartitions.Replicas {
     private Remote remoteOf(FetchedPartition partition) {
         Remote remote = partition.remote();
         if (remote == null || !remote.state().readable()) {
-            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+            throw new RefusedException(PartitionRefusals.unreadable(partition.id()));
         }
         return remote;
     }

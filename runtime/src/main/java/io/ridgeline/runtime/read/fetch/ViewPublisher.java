@@ -2,6 +2,8 @@ package io.ridgeline.runtime.read.fetch;
 
 import io.ridgeline.runtime.cluster.PeerMessageType;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
+import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.thread.TimerThread;
@@ -73,9 +75,9 @@ final class ViewPublisher {
 
     private static boolean mayHaveTrims(Partition partition) {
         try {
-            return partition.reader().mayHaveTrims();
-        } catch (StorageException _) {
-            // It has just moved away.
+            return ConfirmedLog.published(partition).mayHaveTrims();
+        } catch (RefusedException | StorageException _) {
+            // It has just moved away, or cannot be read.
             return true;
         }
     }

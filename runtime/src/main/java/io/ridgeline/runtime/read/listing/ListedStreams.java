@@ -3,14 +3,13 @@ package io.ridgeline.runtime.read.listing;
 import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.StreamSummary;
 import io.ridgeline.runtime.read.position.KeyPartitions;
-import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
-import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
-import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// A page of the list of streams while it is being filled, and the work that it has cost.
@@ -54,19 +53,16 @@ final class ListedStreams {
     void add(KeyPartitions ofKey, StreamKey stream) {
         long ownerIndex = ofKey.owner().published().watermark().index();
         for (Partition each : ofKey.all().reversed()) {
-            long lastIndex = ofKey.lastIndex(each, ownerIndex);
-            List<Entry> last =
-                    each.reader().stream(stream, Long.MAX_VALUE, Direction.BACKWARD, lastIndex, 1);
-            if (!last.isEmpty()) {
-                add(ofKey.owner(), stream, last.getFirst(), ofKey.firstVersion(stream, ownerIndex));
+            Optional<Entry> last = ofKey.logOf(each, ownerIndex).last(stream);
+            if (last.isPresent()) {
+                add(ofKey.owner(), stream, last.get(), ofKey.firstVersion(stream, ownerIndex));
                 return;
             }
         }
-        // An index can keep the name of a stream whose events were given up. Otherwise the replica
-        // has just been deleted for a rebuild.
-        if (ofKey.all().stream().anyMatch(each -> !each.published().readable())
-                || ofKey.all().stream().allMatch(each -> each.published().history() == 0)) {
-            throw new RefusedException(ReadRefusals.unreadable(ofKey.owner().id()));
+        // An index can keep the name of a stream whose events were given up. Otherwise the name is
+        // from before a rebuild.
+        if (ofKey.all().stream().allMatch(each -> each.published().history() == 0)) {
+            throw new RefusedException(PartitionRefusals.unreadable(ofKey.owner().id()));
         }
     }
 

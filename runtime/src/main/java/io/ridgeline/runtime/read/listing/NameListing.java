@@ -5,7 +5,7 @@ import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.StreamName;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.access.InternalStreams;
-import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.KeyPartitions;
 import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.Addresses;
@@ -93,8 +93,7 @@ final class NameListing {
                 break;
             }
         }
-        // A log that was just deleted for a rebuild has no streams, which proves nothing.
-        logs.forEach(CallReadIndexes::readable);
+
         return Optional.of(response.build());
     }
 
@@ -206,13 +205,13 @@ final class NameListing {
     private final class Names {
         final Deque<StreamKey> fetched = new ArrayDeque<>();
         boolean mayHaveMore;
-        private final Partition log;
+        private final ConfirmedLog log;
         private final String prefix;
         private int count;
 
         /// @param count the number of names to fetch first
-        Names(Partition log, String prefix, int count) {
-            this.log = log;
+        Names(Partition partition, String prefix, int count) {
+            this.log = ConfirmedLog.published(partition);
             this.prefix = prefix;
             this.count = count;
         }
@@ -223,8 +222,7 @@ final class NameListing {
 
         /// @return false if the log has no index of names
         boolean fetchAfter(StreamKey after) {
-            Optional<List<StreamKey>> found =
-                    log.reader().streams(prefix, after, log.published().watermark().index(), count);
+            Optional<List<StreamKey>> found = log.streams(prefix, after, count);
             found.ifPresent(fetched::addAll);
             mayHaveMore = fetched.size() == count;
             count = Math.min(2 * count, page.limit() + FETCHED_MIN);

@@ -5,6 +5,7 @@ import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.access.InternalStreams;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.KeyPartitions;
 import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.Addresses;
@@ -198,7 +199,7 @@ public final class StreamListing {
         }
         return owner.published().readable() && searched.published().readable()
                 ? null
-                : ReadRefusals.unreadable(owner.id());
+                : PartitionRefusals.unreadable(owner.id());
     }
 
     static boolean hasHandedOver(Partition partition, PartitionTable partitions) {
@@ -214,12 +215,11 @@ public final class StreamListing {
     private OptionalLong search(
             PartitionTable partitions, Partition owner, Partition partition, long fromSequence) {
         PartitionView confirmed = partition.published();
-        long lastIndex = confirmed.watermark().index();
+        ConfirmedLog log = ConfirmedLog.of(partition, confirmed);
         long next = fromSequence;
         while (next <= confirmed.lastSequence()) {
-            List<Entry> entries =
-                    partition.reader().transactions(next, Direction.FORWARD, lastIndex, READ_BYTES);
-            for (Entry entry : requireAny(entries, partition)) {
+            for (Entry entry :
+                    requireAny(log.transactions(next, Direction.FORWARD, READ_BYTES), partition)) {
                 page.addWork(entry.lengthBytes());
                 Transaction transaction = entry.transaction();
                 Events event = transaction.events();
@@ -274,10 +274,10 @@ public final class StreamListing {
         }
     }
 
-    /// Confirmed entries are missing only if the replica has just been deleted for a rebuild.
+    /// Keeps the search from going round in circles if a storage lacks confirmed entries.
     private static List<Entry> requireAny(List<Entry> entries, Partition partition) {
         if (entries.isEmpty()) {
-            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+            throw new RefusedException(PartitionRefusals.unreadable(partition.id()));
         }
         return entries;
     }

@@ -1,11 +1,10 @@
 package io.ridgeline.runtime.read.merge;
 
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.engine.order.OrdinalSearch;
 import io.ridgeline.engine.state.Origin;
 import io.ridgeline.engine.state.PartitionView;
-import io.ridgeline.runtime.read.position.CallReadIndexes;
-import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
@@ -32,11 +31,11 @@ record CheckpointHistories(OpaqueCheckpoint checkpoint, @Nullable UUID original)
                             "this cluster was restored from a backup that ends before the checkpoint"));
         }
         for (Partition partition : selected) {
-            int history = CallReadIndexes.readable(partition).history();
+            int history = ConfirmedLog.readableState(partition).history();
             int expected = original == null ? checkpoint.historyOf(partition.id()) : 0;
             if (expected > history && partition.replicas().size() > 1) {
                 // This replica may have missed the recovery.
-                throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+                throw new RefusedException(PartitionRefusals.unreadable(partition.id()));
             } else if (expected != history
                     && partition.withAncestors().stream().noneMatch(this::hasSurvivor)) {
                 throw new RefusedException(
@@ -66,7 +65,7 @@ record CheckpointHistories(OpaqueCheckpoint checkpoint, @Nullable UUID original)
         if (!partition.servesReads()) {
             return false;
         }
-        PartitionView state = CallReadIndexes.readable(partition);
+        PartitionView state = ConfirmedLog.readableState(partition);
         int history = checkpoint.historyOf(partition.id());
         long shared =
                 Math.min(
@@ -75,9 +74,7 @@ record CheckpointHistories(OpaqueCheckpoint checkpoint, @Nullable UUID original)
                                 : state.lastRestoredSequence(original, history),
                         state.lastVisibleSequence());
         return shared >= 0
-                && new OrdinalSearch(partition.id(), partition.reader(), state.watermark().index())
-                                .ordinalAt(shared)
-                        >= checkpoint.ordinal();
+                && ConfirmedLog.of(partition, state).ordinalAt(shared) >= checkpoint.ordinal();
     }
 
     private Refusal lost(String reason) {

@@ -5,8 +5,7 @@ import io.ridgeline.engine.order.LogMerge;
 import io.ridgeline.engine.order.MergeRange;
 import io.ridgeline.engine.order.MergeSource;
 import io.ridgeline.engine.order.MergeSources;
-import io.ridgeline.engine.order.OrdinalSearch;
-import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.time.ClosedTimeWaiters;
@@ -196,13 +195,11 @@ public final class PartitionMerge implements AutoCloseable {
         }
         long latest = -1;
         for (Map.Entry<Partition, Long> place : places.entrySet()) {
-            Partition partition = place.getKey();
-            long lastIndex = CallReadIndexes.readable(partition).watermark().index();
+
             latest =
                     Math.max(
                             latest,
-                            new OrdinalSearch(partition.id(), partition.reader(), lastIndex)
-                                    .ordinalAt(place.getValue()));
+                            ConfirmedLog.published(place.getKey()).ordinalAt(place.getValue()));
         }
         latestPlace = OptionalLong.of(latest);
         if (range.last() == Long.MAX_VALUE && !places.isEmpty()) {

@@ -2,7 +2,7 @@ package io.ridgeline.runtime.read.merge;
 
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
-import io.ridgeline.runtime.read.position.CallReadIndexes;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
@@ -15,7 +15,7 @@ public interface PartitionReceiver {
 
     /// {@return the position up to which the partition may be read now}
     default ReadIndex.UpTo end() {
-        return ReadIndex.UpTo.of(CallReadIndexes.readable(cursor().partition()));
+        return ReadIndex.UpTo.of(ConfirmedLog.readableState(cursor().partition()));
     }
 
     /// The merge has passed all events up to this one. Called before [#accept].

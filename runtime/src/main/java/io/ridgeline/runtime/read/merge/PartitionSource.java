@@ -7,10 +7,10 @@ import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
-import io.ridgeline.spi.storage.LogReader;
 import org.jspecify.annotations.Nullable;
 
 /// Lets the engine's merge read a partition of this node.
@@ -61,8 +61,8 @@ final class PartitionSource implements MergeSource {
     }
 
     @Override
-    public LogReader reader() {
-        return cursor.partition().reader();
+    public long lastUpTo(long ordinal, long lastSequence, Extent extent) {
+        return cursor.logUpTo(extent.lastIndex()).lastUpTo(ordinal, lastSequence);
     }
 
     @Override
@@ -73,8 +73,8 @@ final class PartitionSource implements MergeSource {
                         new ReadIndex.UpTo(extent.lastIndex(), extent.lastSequence(), extent.end()),
                         bytesMax);
         if (page.transactions().isEmpty() && !cursor.isNarrowed()) {
-            // The log was deleted for a rebuild a moment ago.
-            throw new RefusedException(ReadRefusals.unreadable(cursor.partition().id()));
+            // The merge would ask again and again for entries that the storage lacks.
+            throw new RefusedException(PartitionRefusals.unreadable(cursor.partition().id()));
         }
         return page;
     }

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.read.position;
 
 import io.ridgeline.engine.request.ReadIndexRequest.Level;
 import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
@@ -32,7 +33,7 @@ public final class CallReadIndexes {
     ///   seen it; −1 for none
     /// @throws RefusedException if the partition cannot be read here at the moment
     public void require(Partition partition, long sequence, long deadlineNanos) {
-        PartitionView published = readable(partition);
+        PartitionView published = ConfirmedLog.readableState(partition);
         if (sequence <= published.lastSequence()) {
             known.put(partition.id(), ReadIndex.UpTo.of(published));
         } else {
@@ -49,19 +50,8 @@ public final class CallReadIndexes {
     /// @throws RefusedException if the partition cannot be read here at the moment
     public void requireLatest(
             Partition partition, @Nullable String partitionKey, long sequence, long deadlineNanos) {
-        readable(partition);
+        ConfirmedLog.readableState(partition);
         ask(partition, new Level.Linearizable(partitionKey), sequence, deadlineNanos);
-    }
-
-    /// {@return the state of a partition}
-    ///
-    /// @throws RefusedException if it cannot be read here at the moment
-    public static PartitionView readable(Partition partition) {
-        PartitionView published = partition.published();
-        if (!published.readable()) {
-            throw new RefusedException(ReadRefusals.unreadable(partition.id()));
-        }
-        return published;
     }
 
     private void ask(Partition partition, Level level, long sequence, long deadlineNanos) {

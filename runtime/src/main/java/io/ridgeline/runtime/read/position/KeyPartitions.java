@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.read.position;
 
-import io.ridgeline.engine.query.HiddenEvents;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.StreamKey;
@@ -23,9 +23,9 @@ public record KeyPartitions(List<Partition> all) {
     ///
     /// @param ownerIndex the last entry of the owner to consider
     public long nextVersion(StreamKey stream, long ownerIndex) {
-        StreamVersionLookup lookup = new StreamVersionLookup(stream);
+
         for (Partition partition : all.reversed()) {
-            long next = lookup.nextVersion(partition, lastIndex(partition, ownerIndex));
+            long next = new StreamVersionLookup(logOf(partition, ownerIndex), stream).nextVersion();
             if (next > 0) {
                 return next;
             }
@@ -38,12 +38,7 @@ public record KeyPartitions(List<Partition> all) {
     /// @param ownerIndex the last entry of the owner to consider
     public long firstVersion(StreamKey stream, long ownerIndex) {
         return all.stream()
-                .mapToLong(partition ->
-                        HiddenEvents.of(
-                                        stream,
-                                        partition.reader(),
-                                        lastIndex(partition, ownerIndex))
-                                .firstVersion(stream))
+                .mapToLong(partition -> logOf(partition, ownerIndex).firstVersion(stream))
                 .max()
                 .orElseThrow();
     }
@@ -54,11 +49,15 @@ public record KeyPartitions(List<Partition> all) {
     public ReadIndex.UpTo endOf(Partition partition, ReadIndex.UpTo ofOwner) {
         return partition.equals(owner())
                 ? ofOwner
-                : ReadIndex.UpTo.of(CallReadIndexes.readable(partition));
+                : ReadIndex.UpTo.of(ConfirmedLog.readableState(partition));
     }
 
-    /// {@return the last entry to read in one of the partitions}
-    public long lastIndex(Partition partition, long ownerIndex) {
-        return partition.equals(owner()) ? ownerIndex : partition.published().watermark().index();
+    /// {@return the log of one of the partitions}
+    ///
+    /// @param ownerIndex the last entry of the owner to consider
+    public ConfirmedLog logOf(Partition partition, long ownerIndex) {
+        return partition.equals(owner())
+                ? ConfirmedLog.of(partition, ownerIndex)
+                : ConfirmedLog.published(partition);
     }
 }

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.read.position;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -92,7 +93,7 @@ public final class LocalPartitions {
 
     /// {@return the given partition, which must be readable here}
     public Partition requireReadable(Partition partition) {
-        CallReadIndexes.readable(requireLocal(partition));
+        ConfirmedLog.readableState(requireLocal(partition));
         return partition;
     }
 
@@ -150,7 +151,7 @@ public final class LocalPartitions {
     public static long lastSequenceOfEnded(Partition parent) {
         PartitionEnd end = parent.published().end();
         if (end == null) {
-            throw new RefusedException(ReadRefusals.unreadable(parent.id()));
+            throw new RefusedException(PartitionRefusals.unreadable(parent.id()));
         }
         return end.lastSequence();
     }

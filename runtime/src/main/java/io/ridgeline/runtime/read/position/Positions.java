@@ -166,7 +166,7 @@ public final class Positions {
             PartitionView state = partition.published();
             Origin origin = state.origin();
             if (origin == null && mayHaveMissedRestore(state)) {
-                throw new RefusedException(ReadRefusals.unreadable(partition.id()));
+                throw new RefusedException(PartitionRefusals.unreadable(partition.id()));
             } else if (origin == null || !origin.descendsFrom(given)) {
                 throw new RefusedException(ReadRefusals.otherCluster(own, given));
             }
@@ -194,14 +194,14 @@ public final class Positions {
             throw new RefusedException(
                     state.readable()
                             ? ReadRefusals.afterRestore(partition.id(), -1)
-                            : ReadRefusals.unreadable(partition.id()));
+                            : PartitionRefusals.unreadable(partition.id()));
         }
         long shared = state.lastRestoredSequence(original, position.getHistory());
         if (position.getSequence() > shared) {
             throw new RefusedException(
                     state.readable()
                             ? ReadRefusals.afterRestore(partition.id(), shared)
-                            : ReadRefusals.unreadable(partition.id()));
+                            : PartitionRefusals.unreadable(partition.id()));
         }
     }
 
@@ -218,7 +218,7 @@ public final class Positions {
                                 && partition.replicas().size() > 1);
         throw new RefusedException(
                 mayBeOutdated
-                        ? ReadRefusals.unreadable(partition.id())
+                        ? PartitionRefusals.unreadable(partition.id())
                         : ReadRefusals.afterFork(partition.id(), state.history(), shared));
     }
 

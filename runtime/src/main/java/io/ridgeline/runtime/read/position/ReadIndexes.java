@@ -124,7 +124,7 @@ public final class ReadIndexes {
         CompletableFuture<ReadIndex> answer = new CompletableFuture<>();
         request(partition, level, System.nanoTime() + timeout.toNanos(), answer::complete);
         // The engine answers by the deadline, unless its disk is stalled.
-        ReadIndex stalled = new ReadIndex.Refused(ReadRefusals.unreadable(partition.id()));
+        ReadIndex stalled = new ReadIndex.Refused(PartitionRefusals.unreadable(partition.id()));
         return switch (answer.completeOnTimeout(
                         stalled, 2 * timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .join()) {

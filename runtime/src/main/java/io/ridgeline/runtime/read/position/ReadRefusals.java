@@ -61,13 +61,6 @@ public final class ReadRefusals {
         return refusal.in(partition);
     }
 
-    /// {@return the error for a partition that is temporarily not readable}
-    public static Refusal unreadable(PartitionId partition) {
-        return notReady(
-                partition,
-                "partition %s is not readable on this node now; try again, or ask another node");
-    }
-
     /// {@return the error for a read that needs the children of a partition before they have begun}
     public static Refusal awaitingChildren(PartitionId parent) {
         return notReady(

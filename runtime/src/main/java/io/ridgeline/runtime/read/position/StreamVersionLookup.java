@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.read.position;
 
-import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -9,14 +9,11 @@ import io.ridgeline.spi.storage.Entry;
 import java.util.List;
 
 /// Finds versions of a stream in its partition, trimmed ones included.
-public record StreamVersionLookup(StreamKey stream) {
+public record StreamVersionLookup(ConfirmedLog log, StreamKey stream) {
 
     /// {@return the version that the next event of the stream gets}
-    ///
-    /// @param lastIndex the last log entry to consider
-    public long nextVersion(Partition partition, long lastIndex) {
-        List<Entry> last =
-                partition.reader().stream(stream, Long.MAX_VALUE, Direction.BACKWARD, lastIndex, 1);
+    public long nextVersion() {
+        List<Entry> last = log.stream(stream, Long.MAX_VALUE, Direction.BACKWARD, 1);
         if (last.isEmpty()) {
             return 0;
         }
@@ -27,17 +24,15 @@ public record StreamVersionLookup(StreamKey stream) {
 
     /// {@return the version of the first event of the stream after a sequence of the partition; the
     /// next version of the stream if there is none}
-    ///
-    /// @param lastIndex the last log entry to consider
-    public long firstVersionAfter(Partition partition, long sequence, long lastIndex) {
-        long high = nextVersion(partition, lastIndex);
-        if (high == 0 || sequence(partition, high - 1, lastIndex) <= sequence) {
+    public long firstVersionAfter(long sequence) {
+        long high = nextVersion();
+        if (high == 0 || sequence(high - 1) <= sequence) {
             return high;
         }
-        long low = firstVersion(partition, lastIndex);
+        long low = firstVersion();
         while (low < high) {
             long middle = (low + high) >>> 1;
-            if (sequence(partition, middle, lastIndex) > sequence) {
+            if (sequence(middle) > sequence) {
                 high = middle;
             } else {
                 low = middle + 1;
@@ -47,8 +42,8 @@ public record StreamVersionLookup(StreamKey stream) {
     }
 
     /// In a child, a stream continues at the version that it had reached in the parent.
-    private long firstVersion(Partition partition, long lastIndex) {
-        return partition.reader().stream(stream, 0, Direction.FORWARD, lastIndex, 1).stream()
+    private long firstVersion() {
+        return log.stream(stream, 0, Direction.FORWARD, 1).stream()
                 .map(Entry::transaction)
                 .mapToLong(first -> first.firstVersion(first.streams().indexOf(stream)))
                 .findFirst()
@@ -56,9 +51,8 @@ public record StreamVersionLookup(StreamKey stream) {
     }
 
     /// {@return the sequence of an event of the stream; -1 if it does not exist}
-    public long sequence(Partition partition, long version, long lastIndex) {
-        for (Entry entry :
-                partition.reader().stream(stream, version, Direction.FORWARD, lastIndex, 1)) {
+    public long sequence(long version) {
+        for (Entry entry : log.stream(stream, version, Direction.FORWARD, 1)) {
             Events event = entry.transaction().events();
             while (event.next()) {
                 if (event.stream().equals(stream.stream()) && event.version() >= version) {
