@@ -25,15 +25,19 @@ class ModelIT {
     /// One for each kind of cluster. Together, they have every operation.
     static final List<Long> FIXED_SEEDS = List.of(0L, 1L, 2L, 3L);
 
+    /// The shortened steps of seeds that have failed.
+    private static final List<String> REGRESSIONS =
+            List.of(
+                    // The model expected a pause of retention although the tombstone was rebuilt.
+                    "ONE_ON_POSTGRESQL,APPEND_REFUSED:38844544497,CONSUME:16562338617,DAMAGE_TOMBSTONE:42980704529,SET_RULE:32458427740");
+
     private final Set<Operation> worked = EnumSet.noneOf(Operation.class);
 
     @TestFactory
     Stream<DynamicTest> theProductAgreesWithTheModel() {
         String plan = System.getProperty("it.model.plan", "");
         if (!plan.isEmpty()) {
-            return Stream.of(plan.split(" ", -1))
-                    .map(each ->
-                            test("plan-" + Integer.toHexString(each.hashCode()), Plan.parse(each)));
+            return Stream.of(plan.split(" ", -1)).map(this::testOfPlan);
         }
         int minutes = TestEnvironment.setting("it.model.minutes", 0);
         if (minutes > 0) {
@@ -46,7 +50,9 @@ class ModelIT {
                     .map(seed -> test("seed-" + seed, Plan.of(seed, rounds)));
         }
         return Stream.concat(
-                FIXED_SEEDS.stream().map(seed -> test("seed-" + seed, fixedPlan(seed))),
+                Stream.concat(
+                        FIXED_SEEDS.stream().map(seed -> test("seed-" + seed, fixedPlan(seed))),
+                        REGRESSIONS.stream().map(this::testOfPlan)),
                 Stream.of(
                         DynamicTest.dynamicTest(
                                 "every operation has run",
@@ -56,6 +62,10 @@ class ModelIT {
                                                 .as(
                                                         "operations that have not run; a full disk needs root, and a wrong clock libfaketime")
                                                 .isEmpty())));
+    }
+
+    private DynamicTest testOfPlan(String plan) {
+        return test("plan-" + Integer.toHexString(plan.hashCode()), Plan.parse(plan));
     }
 
     /// Only a single node must restore a damaged tombstone by itself, and only a cluster can

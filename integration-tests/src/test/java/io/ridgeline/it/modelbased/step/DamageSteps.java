@@ -27,7 +27,7 @@ final class DamageSteps {
                             .of(
                                     run.events().readable(),
                                     each -> Draft.STREAMS.contains(each.stream()));
-            damage(run, event.toString(), Draft.spotOf(event));
+            damage(run, event.toString(), Draft.spotOf(event), true);
             return;
         }
         RetentionSteps.set(run, new Rule("lost-", false, Limits.NONE, false));
@@ -35,7 +35,7 @@ final class DamageSteps {
         List<Event> lost =
                 new Draft(run).add(StreamId.of("lost-" + run.choices().word()), 0).events();
         run.cluster().java().append(lost, false);
-        damage(run, lost.toString(), Draft.spotOf(lost.getFirst()));
+        damage(run, lost.toString(), Draft.spotOf(lost.getFirst()), true);
     }
 
     /// Not even a single node may bring the events of a stream back.
@@ -58,7 +58,7 @@ final class DamageSteps {
                                 .setTrim(trim)
                                 .build());
         run.events().tombstone(stream);
-        damage(run, "a new tombstone of " + stream, id);
+        damage(run, "a new tombstone of " + stream, id, false);
     }
 
     /// Damages the record that has raised a limit. The rules before it would delete events.
@@ -77,13 +77,16 @@ final class DamageSteps {
                         .setMaxCount(count)
                         .build()
                         .toByteString()
-                        .toString(StandardCharsets.ISO_8859_1));
+                        .toString(StandardCharsets.ISO_8859_1),
+                true);
         if (!run.shape().isReplicated()) {
             run.retention().rules().forEach(rule -> RetentionSteps.set(run, rule));
         }
     }
 
-    private static void damage(Run run, String subject, String text) {
+    /// @param isLoss whether a single node loses the entry. If it can put the entry back, it need
+    ///   not pause retention
+    private static void damage(Run run, String subject, String text, boolean isLoss) {
         Deployment cluster = run.cluster();
         int number = run.anyNode();
         // Damage at the very end of a log looks like a write that was never acknowledged.
@@ -105,10 +108,17 @@ final class DamageSteps {
                     assertThat(cluster.cli().attempt("partition", "verify", "--all"))
                             .matches(outcome -> outcome.exit() == 0));
         } else {
-            run.retention().setPaused(true);
+            if (isLoss || isRetentionPaused(run)) {
+                run.retention().setPaused(true);
+            }
             run.backups().forgetMoments();
             // The node has paused them if the damage was in their partition.
             run.model().groups().forEach(group -> GroupSteps.setPaused(run, group, true));
         }
+    }
+
+    private static boolean isRetentionPaused(Run run) {
+        return run.client().retention().doubts().stream()
+                .anyMatch(doubt -> doubt.startsWith("retention is paused"));
     }
 }
