@@ -1,6 +1,7 @@
 package io.ridgeline.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
@@ -10,9 +11,11 @@ import io.grpc.stub.StreamObserver;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.api.v1.ReadStreamRequest;
+import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.it.events.GrpcError;
 import io.ridgeline.it.events.Requests;
@@ -20,6 +23,7 @@ import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.wire.RawHttp2Connection;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -29,11 +33,17 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// A node with the default heap survives any number of clients, whatever they do, and continues to
 /// serve the others.
@@ -201,6 +211,63 @@ class MemoryIT {
                 reader.close();
             }
         }
+    }
+
+    /// Without a limit, each of these sets of subscriptions would take more than the heap.
+    @ParameterizedTest
+    @MethodSource("expensiveFilters")
+    void idleSubscriptionsAreRefusedBeforeTheyFillTheHeap(Filter filter) throws Exception {
+        SubscribeRequest request =
+                SubscribeRequest.newBuilder()
+                        .setAll(SubscribeRequest.AllSource.newBuilder().setOrdered(true))
+                        .setFilter(filter)
+                        .build();
+        ManagedChannel channel = node.newChannel();
+        try {
+            assertThatThrownBy(
+                            () -> {
+                                for (int i = 0; i < 20_000; i++) {
+                                    Iterator<SubscribeFrame> frames =
+                                            EventStoreGrpc.newBlockingStub(channel)
+                                                    .subscribe(request);
+                                    SubscribeFrame _ = frames.next();
+                                }
+                            })
+                    .hasMessageContainingAll("RESOURCE_EXHAUSTED", "RIDGELINE_HEAP");
+            appendSmall(30);
+            assertThat(
+                            node.events()
+                                    .readStream(
+                                            ReadStreamRequest.newBuilder()
+                                                    .setStream("small")
+                                                    .build())
+                                    .hasNext())
+                    .isTrue();
+        } finally {
+            channel.shutdownNow();
+        }
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() ->
+                        node.metric("ridgeline_memory_used_bytes", "use=\"subscriptions\"") == 0);
+    }
+
+    private static Stream<Named<Filter>> expensiveFilters() {
+        return Stream.of(
+                Named.of("a merge", Filter.newBuilder().addTypes("None").build()),
+                Named.of(
+                        "patterns",
+                        Filter.newBuilder()
+                                .addTypes("None")
+                                .setStreamPattern("\\pL".repeat(340))
+                                .setTypePattern("\\pL".repeat(340))
+                                .build()),
+                Named.of(
+                        "many types",
+                        Filter.newBuilder()
+                                .addAllTypes(
+                                        IntStream.range(0, 100_000).mapToObj(i -> "T" + i).toList())
+                                .build()));
     }
 
     /// Continues after interruptions, as any client does.

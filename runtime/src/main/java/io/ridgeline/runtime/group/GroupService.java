@@ -90,9 +90,14 @@ public final class GroupService {
     private final Semaphore requests = new Semaphore(REQUESTS_MAX);
 
     /// @param memory for the events of all members
+    /// @param callMemory for the calls of members
     /// @param history the time for which old checkpoints are kept
     public GroupService(
-            NodeContext context, ReadService reads, MemoryShare memory, Duration history) {
+            NodeContext context,
+            ReadService reads,
+            MemoryShare memory,
+            MemoryShare callMemory,
+            Duration history) {
         this.context = context;
         this.reads = reads;
         watcher = new NewEventWatcher(context, reads);
@@ -107,7 +112,8 @@ public final class GroupService {
                         places,
                         leader,
                         context.threads().timer("group-members"),
-                        memory);
+                        memory,
+                        callMemory);
     }
 
     /// Adds a partition of clients, before its loop serves it.

@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.ridgeline.runtime.call.CallMemory;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.wire.EncodedMessage;
 
@@ -17,7 +18,7 @@ final class ResponseCopier implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         return Contexts.interceptCall(
-                UnreadResponses.onHeap(Context.current()),
+                CallMemory.ofFront(UnreadResponses.onHeap(Context.current())),
                 new SimpleForwardingServerCall<>(call) {
                     @Override
                     @SuppressWarnings("unchecked") // The copy has the class of the message.

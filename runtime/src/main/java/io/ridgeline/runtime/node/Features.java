@@ -89,7 +89,7 @@ public record Features(
                 monitoringQueries,
                 new UserReplica(context, access),
                 reads,
-                new SubscribeService(context, reads, unread),
+                new SubscribeService(context, reads, unread, memory.share(MemoryUse.SUBSCRIPTIONS)),
                 schemas,
                 new AppendService(
                         context, config, remotes, unread, schemas.validator(), appendMemory),
@@ -99,7 +99,11 @@ public record Features(
                 new LayoutCalls(context, monitoringQueries),
                 new BackupCalls(context, reads, commands),
                 new GroupService(
-                        context, reads, memory.share(MemoryUse.GROUPS), config.groups().history()));
+                        context,
+                        reads,
+                        memory.share(MemoryUse.GROUPS),
+                        memory.share(MemoryUse.SUBSCRIPTIONS),
+                        config.groups().history()));
     }
 
     /// Adds a partition of clients, before its loop serves it.

@@ -4,6 +4,7 @@ import io.grpc.ServerCall;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.call.CallMemory;
 import io.ridgeline.runtime.call.StreamingCall;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.read.ReadPlan;
@@ -35,6 +36,7 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> {
     private final ReadSettings settings;
     private final MergeContext merges;
     private final Subscriptions subscriptions;
+    private final CallMemory memory;
     private final CallReadIndexes readIndexes;
     private final CallAccess access = CallAccess.current();
 
@@ -57,12 +59,14 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> {
             ReadService reads,
             ReadScope scope,
             Subscriptions subscriptions,
-            UnreadResponses unreadResponses) {
+            UnreadResponses unreadResponses,
+            CallMemory memory) {
         super(call, scope.executor(), unreadResponses);
         this.partitions = scope.partitions();
         this.settings = reads.settings();
         this.merges = scope.merges();
         this.subscriptions = subscriptions;
+        this.memory = memory;
         this.readIndexes = new CallReadIndexes(reads.readIndexes(), this::wake);
         // A second message, which the method does not allow, must be noticed.
         call.request(2);
@@ -88,6 +92,7 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> {
 
     @Override
     protected void release() {
+        memory.release();
         if (started != null) {
             subscriptions.unregister(this, started.plan());
         }
@@ -162,6 +167,7 @@ final class SubscribeCall extends StreamingCall<SubscribeRequest> {
         if (!startExists(newPlan)) {
             return null;
         }
+        memory.take(newPlan.merge() == null ? 0 : newPlan.partitions().size(), filter.heapBytes());
         SubscriberProgress progress =
                 new SubscriberProgress(
                         received, access, newPlan.partitions(), responses::isBlocked);

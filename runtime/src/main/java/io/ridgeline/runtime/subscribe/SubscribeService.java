@@ -2,8 +2,10 @@ package io.ridgeline.runtime.subscribe;
 
 import io.grpc.ServerCall;
 import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.runtime.call.CallMemory;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.read.ReadScope;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.wire.EncodedMessage;
@@ -12,11 +14,17 @@ import io.ridgeline.runtime.wire.EncodedMessage;
 public final class SubscribeService {
     private final ReadService reads;
     private final UnreadResponses unreadResponses;
+    private final MemoryShare callMemory;
     private final Subscriptions open;
 
     /// @param unreadResponses shared by all calls of the node
+    /// @param callMemory for the calls themselves
     public SubscribeService(
-            NodeContext context, ReadService reads, UnreadResponses unreadResponses) {
+            NodeContext context,
+            ReadService reads,
+            UnreadResponses unreadResponses,
+            MemoryShare callMemory) {
+        this.callMemory = callMemory;
         this.reads = reads;
         this.unreadResponses = unreadResponses;
         open = new Subscriptions(context, reads.executor(), reads.settings());
@@ -25,7 +33,8 @@ public final class SubscribeService {
     /// {@return the listener for a `Subscribe` call}
     public ServerCall.Listener<SubscribeRequest> subscribe(
             ServerCall<SubscribeRequest, EncodedMessage> call, ReadScope scope) {
-        return new SubscribeCall(call, reads, scope, open, unreadResponses);
+        return new SubscribeCall(
+                call, reads, scope, open, unreadResponses, new CallMemory(callMemory));
     }
 
     /// {@return the open subscriptions}

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MemoryBudgetTest {
     private static long limits(MemoryBudget budget, MemoryUse.Kind kind) {
         return Arrays.stream(MemoryUse.values())
-                .filter(use -> use.kind() == kind)
+                .filter(use -> use.kind() == kind && use != MemoryUse.SUBSCRIPTIONS)
                 .mapToLong(use -> budget.share(use).limitBytes())
                 .sum();
     }
@@ -25,6 +25,11 @@ class MemoryBudgetTest {
 
         assertThat(limits(budget, MemoryUse.Kind.HEAP)).isPositive().isLessThan(bytes * 6 / 10);
         assertThat(limits(budget, MemoryUse.Kind.DIRECT)).isPositive().isLessThan(bytes * 7 / 10);
+        // Subscriptions live long and leave no garbage, so they need less room for the collector.
+        assertThat(
+                        limits(budget, MemoryUse.Kind.HEAP)
+                                + budget.share(MemoryUse.SUBSCRIPTIONS).limitBytes())
+                .isLessThan(bytes * 9 / 10);
     }
 
     @Test

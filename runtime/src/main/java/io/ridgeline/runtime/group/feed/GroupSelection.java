@@ -143,6 +143,11 @@ public final class GroupSelection {
                         && selected.stream().allMatch(each -> StreamPrefixes.match(allowed, each)));
     }
 
+    /// {@return an estimate of the heap that it holds}
+    public long heapBytes() {
+        return filter.heapBytes();
+    }
+
     /// {@return whether events of a type are from clients} The others are trims, placeholders, and
     /// the events of internal streams.
     static boolean isOfClient(String type) {

@@ -5,6 +5,8 @@ import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.engine.group.Directive;
+import io.ridgeline.runtime.call.CallMemory;
+import io.ridgeline.runtime.group.feed.GroupSelection;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.EncodedMessage;
@@ -44,9 +46,30 @@ public final class Members {
                             .formatted(membersMax));
         }
         long session = random.nextLong() | 1;
-        MemberCall member = new MemberCall(call, node, session, admit);
+        CallMemory memory = new CallMemory(node.callMemory());
+        MemberCall member =
+                new MemberCall(
+                        call,
+                        node,
+                        session,
+                        join ->
+                                admit.apply(join)
+                                        .thenApply(admission -> {
+                                            GroupSelection selection =
+                                                    GroupSelection.of(
+                                                            admission.status().getDefinition());
+                                            memory.take(
+                                                    node.context().partitions().all().size(),
+                                                    selection.heapBytes());
+                                            return admission;
+                                        }));
         bySession.put(session, member);
-        CompletableFuture<?> _ = member.done().thenRun(() -> bySession.remove(session));
+        CompletableFuture<?> _ =
+                member.done()
+                        .thenRun(() -> {
+                            bySession.remove(session);
+                            memory.release();
+                        });
         member.start();
         if (isStopping) {
             member.end(Refusal.stopping());

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 public final class EventFilter {
     private static final int SHARED_TERMS_MAX = 256;
 
+    /// The objects for one prefix, type or tag, in the request and here.
+    private static final int TERM_BYTES = 128;
+
+    private final Filter given;
     private final List<String> streamPrefixes;
     private final Set<String> types;
     private final Set<Tag> tags;
@@ -30,6 +34,7 @@ public final class EventFilter {
     private final @Nullable Predicate<String> typePattern;
 
     private EventFilter(Filter filter) {
+        given = filter;
         streamPrefixes = List.copyOf(filter.getStreamPrefixesList());
         query = QueryParser.parse(filter);
         wantsNotices = filter.getErasureNotices();
@@ -50,6 +55,18 @@ public final class EventFilter {
 
     public static EventFilter of(Filter filter) {
         return new EventFilter(filter);
+    }
+
+    /// {@return an estimate of the heap that it holds, which errs on the high side}
+    public long heapBytes() {
+        long terms = streamPrefixes.size() + given.getTypesCount() + 2L * given.getTagsCount();
+        for (Query.Item item : query.items()) {
+            terms += item.types().size() + 2L * item.tags().size();
+        }
+        return terms * TERM_BYTES
+                + 2L * given.getSerializedSize()
+                + NamePattern.heapBytes(given.getStreamPattern())
+                + NamePattern.heapBytes(given.getTypePattern());
     }
 
     /// {@return a selection of at least the stored events that match; null if it would be all}

@@ -26,6 +26,12 @@ final class NamePattern {
 
     private static final String LOOKAHEAD = "^(?!";
 
+    /// A class of Unicode characters, such as `\pL`, each of which gets a table of its own.
+    private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\[pP]");
+
+    private static final int UNICODE_CLASS_BYTES = 6 << 10;
+    private static final int INSTRUCTION_BYTES = 128;
+
     /// Matches nowhere.
     private static final String NOTHING = "\\b\\B";
 
@@ -53,6 +59,17 @@ final class NamePattern {
                     "is not valid in RE2, which has no backreferences, and no lookarounds but one ^(?!...) at the beginning: "
                             + e.getDescription());
         }
+    }
+
+    /// {@return an estimate of the heap for a valid pattern and its matcher}
+    static long heapBytes(String source) {
+        if (source.isEmpty()) {
+            return 0;
+        }
+        long once =
+                Math.min(expansion(source), PROGRAM_SIZE_MAX) * INSTRUCTION_BYTES
+                        + (UNICODE_CLASS.split(source, -1).length - 1L) * UNICODE_CLASS_BYTES;
+        return source.startsWith(LOOKAHEAD) ? 2 * once : once;
     }
 
     /// The lookahead ends at the first parenthesis that makes it a valid pattern.
