@@ -116,7 +116,8 @@ final class ConsoleApi {
                 && !RequestOrigin.hasOwnHost(request, hosts, clients::advertisedAddress)) {
             throw new ConsoleError(
                     ErrorCode.PERMISSION_DENIED,
-                    "this host name is not known; use the IP address, or add the name to ridgeline.console.hosts");
+                    "the host name '%s' is not known; use the IP address, or add the name to ridgeline.console.hosts"
+                            .formatted(RequestOrigin.hostOf(request)));
         }
     }
 

@@ -146,7 +146,7 @@ class AccessMatrixIT {
             return switch (this) {
                 case EVERYBODY -> true;
                 case ALL_USERS -> !caller.token().isEmpty();
-                case ANY_ROLE -> reads || caller.has("operator");
+                case ANY_ROLE -> reads || caller.has("operator", "eraser");
                 case ANY_ROLE_FOR_THE_STREAM -> ANY_ROLE.admits(caller) && !caller.isLimited();
                 case READERS -> reads;
                 case READERS_OF_THE_STREAM -> reads && !caller.isLimited();

@@ -31,7 +31,7 @@ public final class AccessControl {
     private final @Nullable ProviderKeys keys;
     private final @Nullable JwtVerifier jwt;
     private final Set<Exemption> exemptions;
-    private final List<String> sharedKeys;
+    private final SharedKeys sharedKeys;
     private final DeniedCalls denied = new DeniedCalls(System::nanoTime, LOG::warn);
     private final List<String> warnings;
     private final boolean acceptsCertificates;
@@ -47,10 +47,7 @@ public final class AccessControl {
         RidgelineConfig.Auth auth = config.auth();
         userFile = auth.users().map(Path::of).orElse(null);
         exemptions = Exemption.of(auth);
-        sharedKeys =
-                auth.sharedKeys().orElse(List.of()).stream()
-                        .map(prefix -> prefix.strip().replaceFirst("\\*$", ""))
-                        .toList();
+        sharedKeys = SharedKeys.of(auth);
         keys =
                 auth.jwt()
                         .keys()

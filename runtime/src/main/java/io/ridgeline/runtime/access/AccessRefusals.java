@@ -81,12 +81,14 @@ public final class AccessRefusals {
                 Map.of("user", user));
     }
 
-    /// {@return the error for tags under a partition key of others}
-    public static Refusal forbiddenTags(String user, String partitionKey) {
+    /// {@return the error for a write under a partition key of others}
+    ///
+    /// @param action such as `append events with tags`
+    static Refusal forbiddenKey(String user, String action, String partitionKey) {
         return Refusal.of(
                 ErrorCode.PERMISSION_DENIED,
-                "user %s may not append events with tags under the partition key %s, which is outside its prefixes; to allow it, add the key or a prefix to ridgeline.auth.shared-keys"
-                        .formatted(user, partitionKey),
+                "user %s may not %s under the partition key %s, which is outside its prefixes; to allow it, add the key or a prefix to ridgeline.auth.shared-keys"
+                        .formatted(user, action, partitionKey),
                 Map.of("user", user, "partition_key", partitionKey));
     }
 }

@@ -21,23 +21,22 @@ public final class CallAccess {
 
     /// Access to all streams.
     public static final CallAccess UNLIMITED =
-            new CallAccess(User.ANYONE, "", List.of(), false, (_, _) -> {});
+            new CallAccess(User.ANYONE, "", new SharedKeys(List.of(), false), false, (_, _) -> {});
 
     private final User user;
     private final String address;
-    private final List<String> sharedKeys;
+    private final SharedKeys sharedKeys;
     private final boolean operatesAllStreams;
     private final boolean seesInternalStreams;
     private final BiConsumer<String, String> onDenied;
 
-    /// @param sharedKeys the prefixes of partition keys under which every writer may use tags
     /// @param operatesAllStreams whether the user's limit to streams does not apply to its
     ///   operations
     /// @param onDenied receives the caller and the reason if a stream is denied
     CallAccess(
             User user,
             String address,
-            List<String> sharedKeys,
+            SharedKeys sharedKeys,
             boolean operatesAllStreams,
             BiConsumer<String, String> onDenied) {
         this.sharedKeys = sharedKeys;
@@ -109,7 +108,7 @@ public final class CallAccess {
     /// @param method the name of the method, for the error
     /// @throws RefusedException if not
     public void requireAnyRole(String method) {
-        if (!user.has(Permission.READ) && !user.has(Permission.OPERATE)) {
+        if (user.roles().isEmpty()) {
             throw new RefusedException(
                     deny(
                             AccessRefusals.missingRole(
@@ -184,21 +183,25 @@ public final class CallAccess {
                 return refuse(stream);
             }
         }
-        return isTrim ? null : checkTags(transaction);
+        return checkKey(transaction);
     }
 
-    /// The query conditions of others see the tags of all streams under a partition key.
-    private @Nullable Refusal checkTags(Transaction transaction) {
+    /// All streams under a partition key share their event ids, and the query conditions of others
+    /// see their tags.
+    private @Nullable Refusal checkKey(Transaction transaction) {
         String key = transaction.partitionKey();
-        if (user.mayAccess(key)
-                || user.hasStreamsBelow(key)
-                || sharedKeys.stream().anyMatch(key::startsWith)) {
+        if (user.mayAccess(key) || user.hasStreamsBelow(key) || sharedKeys.contains(key)) {
+            return null;
+        } else if (sharedKeys.guardsAllWrites()) {
+            return deny(AccessRefusals.forbiddenKey(user.name(), "write", key));
+        } else if (transaction.isTrim()) {
             return null;
         }
         Events events = transaction.events();
         while (events.next()) {
             if (events.tagCount() > 0) {
-                return deny(AccessRefusals.forbiddenTags(user.name(), key));
+                return deny(
+                        AccessRefusals.forbiddenKey(user.name(), "append events with tags", key));
             }
         }
         return null;

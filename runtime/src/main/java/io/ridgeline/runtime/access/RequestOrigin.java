@@ -34,6 +34,13 @@ public final class RequestOrigin {
                                 + (own.port() > 0 ? ":" + own.port() : ""));
     }
 
+    /// {@return the host that a request names, for errors} The parser admits only harmless
+    /// characters.
+    public static String hostOf(HttpServerRequest request) {
+        HostAndPort authority = request.authority();
+        return authority == null ? "" : authority.host();
+    }
+
     /// {@return whether a request names a host that cannot be the result of DNS rebinding}
     ///
     /// @param hosts the configured names

@@ -299,6 +299,12 @@ public interface RidgelineConfig {
         /// conditions of everyone who uses the key.
         Optional<List<String>> sharedKeys();
 
+        /// Whether users that are limited to some streams need `shared-keys` for every write under
+        /// the partition keys of others, not only for tags. Otherwise they can take the event ids
+        /// that those others are going to use.
+        @WithDefault("false")
+        boolean isolateKeys();
+
         /// Checks to turn off for setups that depend on it, separated by commas: `fallback-groups`,
         /// `weak-keys`, `encryption-keys`, `any-token-type`, `limited-operators`, `cross-origin`.
         /// Each causes a warning.

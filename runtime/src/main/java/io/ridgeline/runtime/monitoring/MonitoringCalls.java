@@ -86,10 +86,10 @@ public final class MonitoringCalls {
 
     /// {@return the selected audit records}
     public CompletableFuture<ListAuditRecordsResponse> auditRecords(
-            ListAuditRecordsRequest request) {
+            ListAuditRecordsRequest request, CallAccess viewer) {
         return queries.run(() ->
                 ListAuditRecordsResponse.newBuilder()
-                        .addAllRecords(audit.list(request).join())
+                        .addAllRecords(audit.list(request, viewer).join())
                         .build());
     }
 

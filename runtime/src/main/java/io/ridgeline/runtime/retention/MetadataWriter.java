@@ -254,7 +254,8 @@ final class MetadataWriter {
                                     rules.partition().id(), Protocol.SAFE_DELETION),
                             context.addresses()));
         }
-        RuleSet _ = storedRules().withMetadata(stream, limits);
+        RuleSet _ =
+                storedRules().requireRoomFor(storedRules().withMetadata(stream, limits), caller);
     }
 
     private static List<Tag> marksOf(Events stored) {

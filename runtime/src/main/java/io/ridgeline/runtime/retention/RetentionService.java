@@ -130,7 +130,11 @@ public final class RetentionService {
             // Nodes of earlier releases would show the rules to readers, and cannot read in order
             // either.
             long _ = events.lastOrdinal();
-            return change(rule, rules -> rules.with(rule), previewEnd, caller);
+            return change(
+                    rule,
+                    rules -> rules.requireRoomFor(rules.with(rule), caller),
+                    previewEnd,
+                    caller);
         });
     }
 

@@ -7,6 +7,8 @@ import io.ridgeline.engine.retention.Enforcer;
 import io.ridgeline.engine.retention.RetentionLimits;
 import io.ridgeline.engine.retention.Rule;
 import io.ridgeline.engine.retention.Rules;
+import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.access.FairShare;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.StreamKey;
@@ -156,6 +158,19 @@ record RuleSet(List<RetentionRuleStatus> all) {
         changed.add(withoutProgress(rule));
         changed.sort(Comparator.comparing(RetentionRuleStatus::getRule, ORDER));
         return new RuleSet(List.copyOf(changed));
+    }
+
+    /// Checks that a limited user leaves room for others, if a change adds a rule.
+    ///
+    /// @return the changed rules
+    RuleSet requireRoomFor(RuleSet changed, CallAccess caller) {
+        if (changed.all.size() > all.size() && !caller.streamPrefixes().isEmpty()) {
+            FairShare.requireRoom(
+                    "rules of retention",
+                    all.stream().filter(each -> caller.canSee(each.getRule().getPrefix())).count(),
+                    RULES_MAX - all.size());
+        }
+        return changed;
     }
 
     /// {@return these rules without one} The rule that gets its streams has passed their events, so

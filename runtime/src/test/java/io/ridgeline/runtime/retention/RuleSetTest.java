@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.api.v1.RetentionRule;
 import io.ridgeline.api.v1.RetentionRuleStatus;
+import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.access.TestAccess;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -37,6 +39,29 @@ class RuleSetTest {
                 rules.all().stream()
                         .map(each -> each.toBuilder().setCountOrdinal(7).build())
                         .toList());
+    }
+
+    @Test
+    void aLimitedUserLeavesHalfOfTheRulesToOthers() {
+        CallAccess tenant = TestAccess.limitedTo("a-");
+        RuleSet half = new RuleSet(List.of());
+        for (int i = 0; i < RuleSet.RULES_MAX / 2; i++) {
+            half = half.requireRoomFor(half.with(rule("a-" + i)), tenant);
+        }
+        RuleSet full = half;
+        RuleSet more = full.with(rule("a-more"));
+
+        assertThatThrownBy(() -> full.requireRoomFor(more, tenant))
+                .hasMessageContaining("500 rules of retention, and the remaining 500 are kept");
+        assertThat(full.requireRoomFor(more, CallAccess.UNLIMITED)).isEqualTo(more);
+        assertThat(
+                        full.requireRoomFor(
+                                        full.with(rule("a-0").toBuilder().setMaxCount(2).build()),
+                                        tenant)
+                                .all())
+                .hasSize(500);
+        assertThat(full.requireRoomFor(full.with(rule("b-")), TestAccess.limitedTo("b-")).all())
+                .hasSize(501);
     }
 
     @Test

@@ -115,7 +115,8 @@ public final class AuditLog {
     /// {@return the selected records}
     ///
     /// @throws RefusedException if the limit is too high
-    public CompletableFuture<List<AuditRecord>> list(ListAuditRecordsRequest request) {
+    public CompletableFuture<List<AuditRecord>> list(
+            ListAuditRecordsRequest request, CallAccess viewer) {
         if (Integer.compareUnsigned(request.getLimit(), LIMIT_MAX) > 0) {
             throw RefusedException.invalid("limit", "must be at most " + LIMIT_MAX);
         }
@@ -127,7 +128,18 @@ public final class AuditLog {
                                 && (request.getUser().isEmpty()
                                         || request.getUser().equals(record.getUser()));
         return submit(() ->
-                file.read(matches, request.getLimit() == 0 ? DEFAULT_LIMIT : request.getLimit()));
+                file
+                        .read(matches, request.getLimit() == 0 ? DEFAULT_LIMIT : request.getLimit())
+                        .stream()
+                        .map(record -> shownTo(viewer, record))
+                        .toList());
+    }
+
+    /// The request and the error of another user can name any stream.
+    private static AuditRecord shownTo(CallAccess viewer, AuditRecord record) {
+        return viewer.operatesAllStreams() || record.getUser().equals(viewer.userName())
+                ? record
+                : record.toBuilder().clearRequest().clearMessage().build();
     }
 
     private <T> CompletableFuture<T> submit(Callable<T> task) {

@@ -19,6 +19,7 @@ import io.ridgeline.api.v1.RetryPolicy;
 import io.ridgeline.api.v1.SkipParkedEventsRequest;
 import io.ridgeline.engine.group.leader.Group;
 import io.ridgeline.engine.group.leader.GroupLeader;
+import io.ridgeline.runtime.access.FairShare;
 import io.ridgeline.runtime.group.feed.GroupOrigin;
 import io.ridgeline.runtime.group.feed.GroupSelection;
 import java.util.Map;
@@ -97,6 +98,10 @@ final class GroupCommands {
         return group;
     }
 
+    private boolean isAccessible(Group group) {
+        return statuses.lags().of(group).selection.isWithin(request.prefixes());
+    }
+
     /// The node of the caller knows the user, and words the error.
     private void requireAccess(String name, GroupSelection selection) {
         if (!selection.isWithin(request.prefixes())) {
@@ -120,6 +125,11 @@ final class GroupCommands {
         }
         if (leader.groups().size() >= GroupLeader.GROUPS_MAX) {
             throw GroupRefusals.tooManyGroups(create.getGroup());
+        } else if (!request.prefixes().isEmpty()) {
+            FairShare.requireRoom(
+                    "groups",
+                    leader.groups().values().stream().filter(this::isAccessible).count(),
+                    GroupLeader.GROUPS_MAX - leader.groups().size());
         }
         RetryPolicy retries =
                 (wanted.isShared() ? SHARED_RETRIES : EXCLUSIVE_RETRIES)
@@ -159,7 +169,7 @@ final class GroupCommands {
         ListGroupsResponse.Builder page = ListGroupsResponse.newBuilder();
         int bytes = 0;
         for (Group group : leader.groups().tailMap(list.getPageToken(), false).values()) {
-            if (statuses.lags().of(group).selection.isWithin(request.prefixes())) {
+            if (isAccessible(group)) {
                 GroupStatus status = statuses.summary(group);
                 page.addGroups(status);
                 bytes += status.getSerializedSize();

@@ -113,7 +113,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void listAuditRecords(
             ListAuditRecordsRequest request, StreamObserver<ListAuditRecordsResponse> observer) {
-        answer(observer, () -> monitoring.auditRecords(request));
+        answer(observer, () -> monitoring.auditRecords(request, CallAccess.current()));
     }
 
     @Override
