@@ -19,6 +19,8 @@ import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.spi.event.Slots;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -148,6 +150,14 @@ class SchemaIT {
         Files.writeString(FOLDER.resolve("flag.avsc"), "\"boolean\"");
         assertThat(cli.json("schema", "register", "Flag", "flag.avsc").get("schemaId").asInt())
                 .isEqualTo(1);
+        for (Charset windows : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            Files.writeString(FOLDER.resolve("marked.avsc"), "\uFEFF\"boolean\"", windows);
+            assertThat(
+                            cli.json("schema", "register", "Flag", "marked.avsc")
+                                    .get("duplicate")
+                                    .asBoolean())
+                    .isTrue();
+        }
         Files.writeString(
                 FOLDER.resolve("flags.jsonl"),
                 "{\"stream\":\"f\",\"type\":\"Flag\",\"data\":true}\n");

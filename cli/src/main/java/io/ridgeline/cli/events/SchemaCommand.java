@@ -14,6 +14,8 @@ import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.client.Schemas;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
@@ -97,14 +99,25 @@ public final class SchemaCommand {
                                         + "': json-schema, avro or protobuf");
             }
             try {
-                return SchemaDefinition.of(
-                        chosen,
+                byte[] content =
                         file.equals("-")
                                 ? terminal().in().readAllBytes()
-                                : InputFiles.bytes(Path.of(file)),
-                        messageName);
+                                : InputFiles.bytes(Path.of(file));
+                boolean isJson = chosen.equals("json-schema") || chosen.equals("avro");
+                return SchemaDefinition.of(
+                        chosen, isJson ? asPlainUtf8(content) : content, messageName);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
+            }
+        }
+
+        /// {@return text without a byte order mark, however Windows has saved it}
+        private static byte[] asPlainUtf8(byte[] content) {
+            try {
+                return InputFiles.decode(content).getBytes(StandardCharsets.UTF_8);
+            } catch (CharacterCodingException _) {
+                // The node names the place of the mistake.
+                return content;
             }
         }
 
