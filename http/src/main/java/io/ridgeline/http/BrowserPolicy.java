@@ -44,7 +44,8 @@ final class BrowserPolicy {
         if (!access.isEnabled() && !hasOwnHost.test(request)) {
             throw denied(
                     request,
-                    "a node without logins does not know this host name; use its IP address, or add the name to ridgeline.http.hosts");
+                    "a node without logins does not know the host name '%s'; use its IP address, or add the name to ridgeline.http.hosts"
+                            .formatted(RequestOrigin.hostOf(request)));
         }
         String origin = request.getHeader(HttpHeaders.ORIGIN);
         boolean isLink =

@@ -38,11 +38,14 @@ import jakarta.inject.Singleton;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Checks the origin and the login of each request, and hands it to its route. The calls that the
@@ -51,6 +54,9 @@ import java.util.stream.Stream;
 public final class HttpApi {
     private static final String DOCUMENT = "openapi.json";
     private static final long LIMITS_INTERVAL_MILLIS = 500;
+
+    /// Half of the limit of the HTTP server, whose own refusal has no body.
+    private static final int URL_CHARS_MAX = 32 << 10;
 
     private final AccessControl access;
     private final LocalApi local;
@@ -162,16 +168,28 @@ public final class HttpApi {
     }
 
     private Route.Match find(HttpServerRequest request, Reply reply) {
+        if (request.uri().length() > URL_CHARS_MAX) {
+            throw new Problem(
+                    414,
+                    Refusal.tooLarge(
+                            "URL", "fixed", "characters", request.uri().length(), URL_CHARS_MAX));
+        }
         String[] segments = Objects.requireNonNull(request.path()).split("/", -1);
-        List<String> allowed = new ArrayList<>();
+        Map<HttpMethod, Route.Match> allowed = new LinkedHashMap<>();
         for (Route route : routes) {
             Optional<Route.Match> match = route.match(segments);
             if (match.isPresent()) {
                 if (route.method().equals(request.method())) {
                     return match.get();
                 }
-                allowed.add(route.method().name());
+                allowed.put(route.method(), match.get());
             }
+        }
+        Route.Match get = allowed.get(HttpMethod.GET);
+        if (get != null && request.method().equals(HttpMethod.HEAD)) {
+            return get;
+        } else if (get != null) {
+            allowed.putIfAbsent(HttpMethod.HEAD, get);
         }
         if (allowed.isEmpty()) {
             throw new Problem(
@@ -180,7 +198,8 @@ public final class HttpApi {
                             "there is no such path; write a slash in a name as %2F, and see /v1/"
                                     + DOCUMENT));
         }
-        String methods = String.join(", ", allowed);
+        String methods =
+                allowed.keySet().stream().map(HttpMethod::name).collect(Collectors.joining(", "));
         reply.header(HttpHeaders.ALLOW, methods);
         throw new Problem(
                 405, Refusal.of(ErrorCode.UNKNOWN_METHOD, "this path has the methods " + methods));

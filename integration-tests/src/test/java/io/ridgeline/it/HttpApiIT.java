@@ -744,7 +744,7 @@ class HttpApiIT {
                                 "INVALID_REQUEST"))
                 .contains("--json");
         problem(http.given().accept("text/csv").get("/events"), 406, "INVALID_REQUEST");
-        http.given().put("/events").then().statusCode(405).header("Allow", "POST, GET");
+        http.given().put("/events").then().statusCode(405).header("Allow", "POST, GET, HEAD");
         String manyTags =
                 IntStream.range(0, 50_000)
                         .mapToObj(i -> "'" + i + "'")

@@ -53,6 +53,8 @@ public final class JsonProblems {
                     new Problem(
                             "^Unexpected close marker",
                             "the closing bracket does not match an opening one"),
+                    new Problem(
+                            "^Document nesting depth", "it is nested more than 1,000 levels deep"),
                     new Problem("^Unexpected end-of-input", "it ends too early"),
                     new Problem(
                             "^Unexpected character \\('\\{'.*double-quote",

@@ -1,10 +1,12 @@
 package io.ridgeline.http.append;
 
 import io.netty.buffer.ByteBuf;
+import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Trim;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.http.exchange.EntityTags;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.JsonValue;
 import io.ridgeline.http.exchange.MediaTypes;
@@ -21,9 +23,15 @@ import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /// The requests that write.
 public final class AppendRoutes {
+    /// Knative asks for a `reply`, and takes any body that is not a CloudEvent for a failure.
+    private static final Pattern NO_BODY =
+            Pattern.compile("(?i)(^|,)\\s*(reply|return=minimal)\\s*(;|,|$)");
+
     private final EventBodies bodies;
     private final Places places;
     private final AppendBatcher batcher;
@@ -73,14 +81,38 @@ public final class AppendRoutes {
 
     private Future<?> appendToStream(Exchange exchange) {
         StreamAddress target = StreamAddress.of(exchange);
-        return bodies.events(exchange, target, onStream(exchange, target))
-                .compose(Transaction::commit)
-                .onSuccess(result -> tagged(exchange, result).send(201, result.json(places)));
+        return commit(
+                exchange,
+                bodies.events(exchange, target, onStream(exchange, target)),
+                result -> tagged(exchange, result));
     }
 
     private Future<?> commit(Exchange exchange, Future<Transaction> received) {
-        return received.compose(Transaction::commit)
-                .onSuccess(result -> exchange.reply().send(201, result.json(places)));
+        return commit(exchange, received, _ -> exchange.reply());
+    }
+
+    /// @param reply adds the headers for a result
+    private Future<?> commit(
+            Exchange exchange,
+            Future<Transaction> received,
+            Function<Transaction.Result, Reply> reply) {
+        return received.compose(transaction -> {
+            if (transaction.eventCount() == 0) {
+                exchange.reply().send(204);
+                return Future.succeededFuture();
+            }
+            return transaction
+                    .commit()
+                    .onSuccess(result -> {
+                        if (exchange.listHeader("Prefer")
+                                .filter(NO_BODY.asPredicate())
+                                .isPresent()) {
+                            reply.apply(result).send(201);
+                        } else {
+                            reply.apply(result).send(201, result.json(places));
+                        }
+                    });
+        });
     }
 
     private Future<?> putMetadata(Exchange exchange) {
@@ -116,6 +148,14 @@ public final class AppendRoutes {
         if (parameters.isChosen("tombstone", "false", "true")) {
             trim.setTombstone(Trim.Tombstone.getDefaultInstance());
         }
+        // A wrong name or key must not pass for a deletion. A tombstone also closes an unused name.
+        boolean mustExist = !trim.hasTombstone() && Conditions.areAbsent(exchange);
+        if (mustExist) {
+            transaction
+                    .part(target.partitionKey())
+                    .clearConditions()
+                    .addConditions(Conditions.exists(target));
+        }
         transaction.part(target.partitionKey()).setTrim(trim);
         // An option that was put into the body by mistake must not turn into the deletion of
         // everything.
@@ -127,6 +167,13 @@ public final class AppendRoutes {
                                                 "body",
                                                 "this request has none; give its options in the URL"))
                                 : transaction.commit())
+                .recover(failure -> {
+                    Problem problem = Problem.of(failure);
+                    return Future.failedFuture(
+                            mustExist && problem.refusal().code() == ErrorCode.VERSION_CONFLICT
+                                    ? target.notFound()
+                                    : problem);
+                })
                 .onSuccess(_ -> exchange.reply().send(204));
     }
 
@@ -147,6 +194,6 @@ public final class AppendRoutes {
 
     private static Reply tagged(Exchange exchange, Transaction.Result result) {
         long version = result.parts().values().iterator().next().getStreams(0).getLastVersion();
-        return exchange.reply().header(HttpHeaders.ETAG, StreamAddress.entityTag(version));
+        return exchange.reply().header(HttpHeaders.ETAG, EntityTags.of(version));
     }
 }

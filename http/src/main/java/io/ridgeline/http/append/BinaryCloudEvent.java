@@ -48,9 +48,11 @@ final class BinaryCloudEvent {
                                 header.getKey(),
                                 "is not an attribute: names have only letters and digits, the data is the body, and its type is the Content-Type");
                     }
+                    // The SDKs for Go and Java do not encode their headers.
                     json.writeStringField(
                             name,
-                            PercentEncoding.decode(unquote(header.getValue()), header.getKey()));
+                            PercentEncoding.decodeIfEncoded(
+                                    unquote(header.getValue()), header.getKey()));
                 }
             }
             String type = request.getHeader(HttpHeaders.CONTENT_TYPE);

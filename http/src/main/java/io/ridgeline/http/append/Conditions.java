@@ -4,6 +4,7 @@ import io.ridgeline.api.v1.AppendCondition;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.QueryCondition;
 import io.ridgeline.api.v1.StreamCondition;
+import io.ridgeline.http.exchange.EntityTags;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.JsonValue;
 import io.ridgeline.http.exchange.Parameters;
@@ -11,16 +12,15 @@ import io.ridgeline.http.exchange.Problem;
 import io.ridgeline.http.selection.Filters;
 import io.ridgeline.http.selection.Places;
 import io.ridgeline.http.selection.StreamAddress;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Parses the conditions of a write.
 final class Conditions {
     private static final String IF_MATCH = "If-Match";
     private static final String IF_NONE_MATCH = "If-None-Match";
-    private static final Pattern ENTITY_TAG = Pattern.compile("(?:W/)?\"([0-9]+)\"");
 
     private Conditions() {}
 
@@ -40,22 +40,17 @@ final class Conditions {
         exchange.parameters()
                 .text("expect")
                 .ifPresent(value -> add.accept(expect("expect", target.stream(), value)));
-        exchange.header(IF_MATCH)
+        exchange.listHeader(IF_MATCH)
                 .ifPresent(value -> {
-                    // A proxy that compresses a response makes its tag weak. The version remains
-                    // exact.
-                    Matcher tag = ENTITY_TAG.matcher(value);
-                    if (!value.equals("*") && !tag.matches()) {
-                        throw Problem.invalid(
-                                IF_MATCH,
-                                "is '%s'; expected *, or one ETag with its quotes, such as \"3\""
-                                        .formatted(value));
+                    if (value.equals("*")) {
+                        add.accept(exists(target));
+                    } else {
+                        expectOneOf(
+                                EntityTags.versions(IF_MATCH, value),
+                                exchange,
+                                target,
+                                transaction);
                     }
-                    add.accept(
-                            expect(
-                                    IF_MATCH,
-                                    target.stream(),
-                                    value.equals("*") ? "exists" : tag.group(1)));
                 });
         exchange.header(IF_NONE_MATCH)
                 .ifPresent(value -> {
@@ -67,6 +62,38 @@ final class Conditions {
                     }
                     add.accept(expect(IF_NONE_MATCH, target.stream(), "none"));
                 });
+    }
+
+    /// The store takes one version, so a list is reduced to the one that the stream has.
+    private static void expectOneOf(
+            List<Long> versions, Exchange exchange, StreamAddress target, Transaction transaction) {
+        LongConsumer expect =
+                version ->
+                        transaction
+                                .part(target.partitionKey())
+                                .addConditions(
+                                        expect(IF_MATCH, target.stream(), Long.toString(version)));
+        if (versions.size() == 1) {
+            expect.accept(versions.getFirst());
+            return;
+        }
+        transaction.beforeCommit(() ->
+                target.bounds(exchange)
+                        .onSuccess(bounds -> {
+                            long last = bounds.getNextVersion() - 1;
+                            expect.accept(versions.contains(last) ? last : versions.getFirst());
+                        }));
+    }
+
+    /// {@return whether a request accepts its stream in any state}
+    static boolean areAbsent(Exchange exchange) {
+        return !areInHeaders(exchange)
+                && exchange.parameters().text("expect").orElse("any").equals("any");
+    }
+
+    /// {@return the condition that a stream has ever had an event}
+    static AppendCondition exists(StreamAddress target) {
+        return expect("expect", target.stream(), "exists");
     }
 
     /// Adds a condition from the body of a transaction.

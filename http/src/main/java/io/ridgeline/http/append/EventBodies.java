@@ -88,11 +88,21 @@ final class EventBodies {
         if (!isBinary) {
             MediaTypes.require(request, TYPES);
         }
+        if (isBinary || isStructured) {
+            transaction.acceptResent(limits.transactionBytesMax());
+        }
+        // The specification allows an empty batch. A condition, however, needs a write to be
+        // checked.
+        boolean mayBeEmpty =
+                MediaTypes.withoutParameters(request.getHeader(HttpHeaders.CONTENT_TYPE))
+                                .equals(MediaTypes.CLOUD_EVENTS)
+                        && Conditions.areAbsent(exchange);
         return exchange.body(
                 isBinary ? dataLimit : bodyLimit,
                 body ->
                         parse(
                                 transaction,
+                                mayBeEmpty && body.isReadable(),
                                 () -> {
                                     InputLimits input = inputLimits(body);
                                     InputStream in =
@@ -148,6 +158,7 @@ final class EventBodies {
                 body ->
                         parse(
                                 transaction,
+                                false,
                                 () -> {
                                     List<JsonValue> conditions = new ArrayList<>();
                                     try (JsonSource source =
@@ -219,14 +230,15 @@ final class EventBodies {
         void run() throws IOException;
     }
 
-    private static Transaction parse(Transaction transaction, Parsing parsing) throws IOException {
+    private static Transaction parse(Transaction transaction, boolean mayBeEmpty, Parsing parsing)
+            throws IOException {
         try {
             parsing.run();
         } catch (InputException e) {
             String cause = "line " + e.line() + ": " + e.getMessage();
             throw e.isTooLarge() ? tooLarge("body", cause) : Problem.invalid("body", cause);
         }
-        if (transaction.eventCount() == 0) {
+        if (transaction.eventCount() == 0 && !mayBeEmpty) {
             throw Problem.invalid(
                     "body",
                     "has no events; send at least one, such as {\"type\": \"Placed\", \"data\": {}}");

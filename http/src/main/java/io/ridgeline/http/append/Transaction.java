@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// The events and conditions of one request, by partition key.
 final class Transaction {
@@ -40,6 +41,10 @@ final class Transaction {
     private final RequestIds ids;
     private final Map<String, AppendRequest.Builder> parts = new LinkedHashMap<>();
     private final List<UUID> eventIds = new ArrayList<>();
+    private Supplier<Future<?>> preparation = Future::succeededFuture;
+
+    /// The size of the largest transaction if the events are CloudEvents; otherwise 0.
+    private long resentBytesMax;
 
     /// The outcome of a transaction.
     ///
@@ -117,6 +122,18 @@ final class Transaction {
         eventIds.add(event.id());
     }
 
+    /// Sets a step that completes the conditions once the body has arrived.
+    void beforeCommit(Supplier<Future<?>> step) {
+        preparation = step;
+    }
+
+    /// Lets a repeat differ in the attributes of its CloudEvents.
+    ///
+    /// @param bytesMax the size of the largest transaction
+    void acceptResent(long bytesMax) {
+        resentBytesMax = bytesMax;
+    }
+
     /// Sends the transaction to the store.
     Future<Result> commit() {
         return send(request -> batcher.send(exchange, request));
@@ -132,20 +149,26 @@ final class Transaction {
 
     /// @param send takes a transaction with one partition key
     private Future<Result> send(Function<AppendRequest, Future<AppendResponse>> send) {
+        return preparation.get().compose(_ -> sendPrepared(send));
+    }
+
+    private Future<Result> sendPrepared(Function<AppendRequest, Future<AppendResponse>> send) {
         List<AppendRequest> requests =
                 parts.values().stream().map(AppendRequest.Builder::build).toList();
         // While the store works, only its own copy counts towards the memory for appends.
         parts.clear();
         List<String> keys = requests.stream().map(AppendRequest::getPartitionKey).toList();
-        Future<List<AppendResponse>> responses =
-                requests.size() == 1
-                        ? send.apply(traced(requests.getFirst())).map(List::of)
-                        : exchange.call(
-                                        EventStoreGrpc.getAppendAcrossMethod(),
-                                        AppendAcrossRequest.newBuilder()
-                                                .addAllParts(requests)
-                                                .build())
-                                .map(AppendAcrossResponse::getPartsList);
+        Future<List<AppendResponse>> responses = submit(requests, send);
+        if (resentBytesMax > 0) {
+            ResentCloudEvents resent = new ResentCloudEvents(exchange, requests, resentBytesMax);
+            responses =
+                    responses.recover(failure -> {
+                        Problem problem = Problem.of(failure);
+                        return problem.refusal().code() == ErrorCode.EVENT_ID_CONFLICT
+                                ? resent.asFirstSent(problem).compose(first -> submit(first, send))
+                                : Future.failedFuture(problem);
+                    });
+        }
         return responses
                 .recover(failure -> Future.failedFuture(explain(Problem.of(failure), keys)))
                 .compose(list -> {
@@ -163,6 +186,16 @@ final class Transaction {
                             ? requireWholeRepeat(keys.getFirst()).map(result)
                             : Future.succeededFuture(result);
                 });
+    }
+
+    private Future<List<AppendResponse>> submit(
+            List<AppendRequest> requests, Function<AppendRequest, Future<AppendResponse>> send) {
+        return requests.size() == 1
+                ? send.apply(traced(requests.getFirst())).map(List::of)
+                : exchange.call(
+                                EventStoreGrpc.getAppendAcrossMethod(),
+                                AppendAcrossRequest.newBuilder().addAllParts(requests).build())
+                        .map(AppendAcrossResponse::getPartsList);
     }
 
     private AppendRequest traced(AppendRequest request) {

@@ -103,6 +103,12 @@ public final class Exchange {
         return values.isEmpty() ? Optional.empty() : Optional.of(values.getFirst());
     }
 
+    /// {@return the value of a header that is a list, which may be spread over several lines}
+    public Optional<String> listHeader(String name) {
+        List<String> values = request().headers().getAll(name);
+        return values.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", values));
+    }
+
     /// {@return the parsed body} Call it before the handler of the route returns.
     public <T> Future<T> body(RequestBody.Limit limit, RequestBody.Parser<T> parser) {
         return RequestBody.read(this, bodies.limiter(), bodies.parsers(), limit, parser);

@@ -22,9 +22,7 @@ public final class PercentEncoding {
             char next = raw.charAt(at++);
             if (next != '%') {
                 bytes.put((byte) next);
-            } else if (at + 2 <= raw.length()
-                    && HexFormat.isHexDigit(raw.charAt(at))
-                    && HexFormat.isHexDigit(raw.charAt(at + 1))) {
+            } else if (hasHexPair(raw, at)) {
                 bytes.put((byte) HexFormat.fromHexDigits(raw, at, at + 2));
                 at += 2;
             } else {
@@ -36,6 +34,23 @@ public final class PercentEncoding {
             throw Problem.invalid(field, "is not UTF-8; write ä as %C3%A4, for example");
         }
         return text;
+    }
+
+    /// {@return the decoded text, or the text as it is if a percent sign shows that its sender does
+    /// not encode}
+    public static String decodeIfEncoded(String raw, String field) {
+        for (int at = raw.indexOf('%'); at >= 0; at = raw.indexOf('%', at + 1)) {
+            if (!hasHexPair(raw, at + 1)) {
+                return decode(raw.replace("%", "%25"), field);
+            }
+        }
+        return decode(raw, field);
+    }
+
+    private static boolean hasHexPair(String raw, int at) {
+        return at + 2 <= raw.length()
+                && HexFormat.isHexDigit(raw.charAt(at))
+                && HexFormat.isHexDigit(raw.charAt(at + 1));
     }
 
     /// {@return a text as one segment of a path}

@@ -1,5 +1,7 @@
 package io.ridgeline.http.exchange;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http2.Http2Error;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.ErrorCode;
@@ -7,6 +9,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
@@ -29,6 +32,7 @@ public final class Reply {
     private boolean isEventStream;
     private boolean isOver;
     private boolean isReset;
+    private boolean resetsOnClose;
 
     /// @param limiter limits the bytes that the client has not taken yet
     public Reply(HttpServerRequest request, Context context, TransferLimiter limiter) {
@@ -47,9 +51,12 @@ public final class Reply {
     /// Sets the media type of the body.
     public Reply type(String mediaType) {
         isEventStream = mediaType.equals(MediaTypes.EVENT_STREAM);
-        // Keeps nginx from holding events back.
-        return (isEventStream ? header("X-Accel-Buffering", "no") : this)
-                .header(HttpHeaders.CONTENT_TYPE, mediaType);
+        if (!isEventStream) {
+            return header(HttpHeaders.CONTENT_TYPE, mediaType);
+        }
+        // Otherwise nginx holds events back, and libraries take the text for ISO 8859-1.
+        return header("X-Accel-Buffering", "no")
+                .header(HttpHeaders.CONTENT_TYPE, mediaType + "; charset=utf-8");
     }
 
     /// Sends a whole response with an object.
@@ -78,6 +85,9 @@ public final class Reply {
             return Future.failedFuture("the response is over");
         } else if (!response.headWritten()) {
             response.setChunked(true);
+            if (request.version() == HttpVersion.HTTP_1_0 && !isEventStream) {
+                resetOnClose(true);
+            }
         }
         return limit(part, response.write(Buffer.buffer(part)));
     }
@@ -102,7 +112,31 @@ public final class Reply {
         if (!request.isEnded()) {
             request.resume();
         }
-        limit(part, response.end(Buffer.buffer(part)));
+        if (resetsOnClose) {
+            limit(part, response.write(Buffer.buffer(part)))
+                    .onSuccess(_ -> {
+                        resetOnClose(false);
+                        response.end();
+                    });
+        } else {
+            limit(part, response.end(Buffer.buffer(part)));
+        }
+    }
+
+    /// In HTTP/1.0, which nginx speaks by default, closing the connection marks the end of the
+    /// body. So until the kernel has all of it, any close must be a reset, even that of a killed
+    /// process.
+    private void resetOnClose(boolean resets) {
+        resetsOnClose = resets;
+        Channel channel = ((ConnectionBase) request.connection()).channel();
+        if (channel.isActive()) {
+            channel.config().setOption(ChannelOption.SO_LINGER, resets ? 0 : -1);
+        }
+    }
+
+    /// {@return whether the client wants only the status and the headers}
+    boolean isBodiless() {
+        return request.method().equals(HttpMethod.HEAD);
     }
 
     private boolean hasUnreadBody() {
@@ -121,7 +155,7 @@ public final class Reply {
             return;
         }
         // An EventSource gives up for good after any status but 200.
-        if (response.headWritten() || (isEventStream && problem.isTemporary())) {
+        if (response.headWritten() || (isEventStream && problem.isTemporary() && !isBodiless())) {
             String json = problem.json();
             write(
                             utf8(

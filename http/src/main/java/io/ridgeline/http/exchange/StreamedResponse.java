@@ -76,6 +76,11 @@ public final class StreamedResponse<R> extends ClientCall.Listener<R> {
     public void onMessage(R response) {
         if (done.future().isComplete()) {
             return;
+        } else if (reply.isBodiless()) {
+            // The status is known, and the rest of the call could be endless.
+            cancel();
+            reply.send(200);
+            return;
         }
         try {
             byte[] part = afterHeld(out -> format.write(response, out));

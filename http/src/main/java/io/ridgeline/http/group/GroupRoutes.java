@@ -6,6 +6,7 @@ import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.CreateGroupRequest;
+import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GroupDefinition;
 import io.ridgeline.api.v1.GroupMode;
 import io.ridgeline.api.v1.GroupStart;
@@ -21,6 +22,7 @@ import io.ridgeline.http.selection.Filters;
 import io.ridgeline.http.selection.Places;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.refusal.Refusal;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -65,11 +67,24 @@ public final class GroupRoutes {
 
     private static Future<?> create(Exchange exchange) {
         String group = exchange.variable("group");
+        Optional<Boolean> mustExist = mustExist(exchange);
         return exchange.jsonBody()
-                .compose(body ->
-                        exchange.call(
-                                ConsumerGroupsGrpc.getCreateGroupMethod(),
-                                definition(body).setGroup(group).build()))
+                .compose(body -> {
+                    CreateGroupRequest.Builder request = definition(body).setGroup(group);
+                    mustExist.ifPresent(request::setExpectExisting);
+                    return exchange.call(
+                            ConsumerGroupsGrpc.getCreateGroupMethod(), request.build());
+                })
+                .recover(failure -> {
+                    Problem problem = Problem.of(failure);
+                    Refusal refusal = problem.refusal();
+                    boolean isPrecondition =
+                            mustExist.isPresent()
+                                    && (refusal.code() == ErrorCode.NOT_FOUND
+                                            || refusal.metadata().containsKey("exists"));
+                    return Future.failedFuture(
+                            isPrecondition ? new Problem(412, refusal) : problem);
+                })
                 .onSuccess(change ->
                         exchange.reply()
                                 .send(
@@ -77,6 +92,16 @@ public final class GroupRoutes {
                                         new JsonFields()
                                                 .put("group", group)
                                                 .put("changed", change.getChanged())));
+    }
+
+    /// {@return whether the group must exist, or must not} A group has no entity tag, so only `*`
+    /// says anything about it.
+    private static Optional<Boolean> mustExist(Exchange exchange) {
+        Optional<String> any = Optional.of("*");
+        if (exchange.listHeader("If-None-Match").equals(any)) {
+            return Optional.of(false);
+        }
+        return exchange.listHeader("If-Match").equals(any) ? Optional.of(true) : Optional.empty();
     }
 
     private static CreateGroupRequest.Builder definition(JsonValue body) {

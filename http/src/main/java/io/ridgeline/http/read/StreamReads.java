@@ -3,22 +3,19 @@ package io.ridgeline.http.read;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.Direction;
-import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.http.exchange.EntityTags;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.MediaTypes;
 import io.ridgeline.http.exchange.Parameters;
-import io.ridgeline.http.exchange.Problem;
 import io.ridgeline.http.selection.Places;
 import io.ridgeline.http.selection.StreamAddress;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
-import java.util.Map;
 import java.util.Optional;
 
 /// Reads one stream, or its metadata.
@@ -125,12 +122,7 @@ final class StreamReads {
 
     private static long lastVersion(StreamAddress stream, GetBoundsResponse bounds) {
         if (bounds.getNextVersion() == 0) {
-            throw new Problem(
-                    Refusal.of(
-                            ErrorCode.NOT_FOUND,
-                            "there is no stream '%s' with the partition key '%s'"
-                                    .formatted(stream.stream(), stream.partitionKey()),
-                            Map.of("stream", stream.stream())));
+            throw stream.notFound();
         }
         return bounds.getNextVersion() - 1;
     }
@@ -147,7 +139,7 @@ final class StreamReads {
     ///   cannot show that
     private static boolean isAnsweredByTag(
             Exchange exchange, long lastVersion, boolean isAsAppended) {
-        String tag = StreamAddress.entityTag(lastVersion);
+        String tag = EntityTags.of(lastVersion);
         exchange.reply().header(HttpHeaders.ETAG, tag);
         boolean isKnown =
                 exchange.request().headers().getAll(HttpHeaders.IF_NONE_MATCH).stream()

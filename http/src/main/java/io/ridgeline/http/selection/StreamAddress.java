@@ -28,9 +28,14 @@ public record StreamAddress(String stream, String partitionKey) {
         return MetadataStreams.subjectOf(stream);
     }
 
-    /// {@return the entity tag of a stream with this last version}
-    public static String entityTag(long lastVersion) {
-        return "\"" + lastVersion + "\"";
+    /// {@return the error for a stream that has never had an event}
+    public Problem notFound() {
+        return new Problem(
+                Refusal.of(
+                        ErrorCode.NOT_FOUND,
+                        "there is no stream '%s' with the partition key '%s'"
+                                .formatted(stream, partitionKey),
+                        Map.of("stream", stream)));
     }
 
     /// {@return the stream with the metadata of this one}

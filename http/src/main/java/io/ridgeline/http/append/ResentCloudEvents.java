@@ -1,0 +1,110 @@
+package io.ridgeline.http.append;
+
+import com.google.protobuf.ByteString;
+import io.ridgeline.admin.input.EventHasher;
+import io.ridgeline.api.v1.AppendRequest;
+import io.ridgeline.api.v1.Consistency;
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.GetEventRequest;
+import io.ridgeline.api.v1.NewEvent;
+import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.http.exchange.Exchange;
+import io.ridgeline.http.exchange.Problem;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Recognises CloudEvents that were sent before with other attributes, such as another
+/// `traceparent`. As in an import, an event with the same id, stream, type and data is the same.
+///
+/// The store compares the metadata, too. So after a conflict of ids, the request is rebuilt from
+/// the stored events, and the store then answers it like any repeat.
+final class ResentCloudEvents {
+    private final Exchange exchange;
+    private final long bytesMax;
+
+    /// The data of each event is replaced by its digest, so that this holds little memory.
+    private final List<AppendRequest.Builder> parts = new ArrayList<>();
+
+    private final List<Lookup> lookups = new ArrayList<>();
+    private long foundBytes;
+
+    private record Lookup(String partitionKey, NewEvent.Builder event) {}
+
+    /// @param bytesMax the size of the largest transaction
+    ResentCloudEvents(Exchange exchange, List<AppendRequest> requests, long bytesMax) {
+        this.exchange = exchange;
+        this.bytesMax = bytesMax;
+        for (AppendRequest request : requests) {
+            AppendRequest.Builder part = request.toBuilder().clearEvents();
+            for (NewEvent event : request.getEventsList()) {
+                lookups.add(
+                        new Lookup(
+                                request.getPartitionKey(),
+                                part.addEventsBuilder()
+                                        .mergeFrom(event)
+                                        .clearMetadata()
+                                        .setData(digest(event.getData()))));
+            }
+            parts.add(part);
+        }
+    }
+
+    /// {@return the requests as they were first sent} Fails with the conflict if one of the events
+    /// is new, or differs in more than its attributes.
+    Future<List<AppendRequest>> asFirstSent(Problem conflict) {
+        Promise<Void> found = Promise.promise();
+        lookUpFrom(0, conflict, found);
+        return found.future().map(_ -> parts.stream().map(AppendRequest.Builder::build).toList());
+    }
+
+    private void lookUpFrom(int place, Problem conflict, Promise<Void> found) {
+        if (place == lookups.size()) {
+            found.complete();
+            return;
+        }
+        Lookup lookup = lookups.get(place);
+        exchange.call(
+                        EventStoreGrpc.getGetEventMethod(),
+                        GetEventRequest.newBuilder()
+                                .setId(lookup.event().getId())
+                                .setPartitionKey(lookup.partitionKey())
+                                .setConsistency(Consistency.LINEARIZABLE)
+                                .build())
+                .onComplete(
+                        response -> {
+                            if (adopt(response.getEvent(), lookup.event())) {
+                                lookUpFrom(place + 1, conflict, found);
+                            } else {
+                                found.fail(conflict);
+                            }
+                        },
+                        failure -> {
+                            Problem problem = Problem.of(failure);
+                            found.fail(
+                                    problem.refusal().code() == ErrorCode.NOT_FOUND
+                                            ? conflict
+                                            : problem);
+                        });
+    }
+
+    /// {@return whether they are the same event} If so, the sent one gets the stored content.
+    private boolean adopt(RecordedEvent stored, NewEvent.Builder sent) {
+        foundBytes += stored.getData().size() + stored.getMetadata().size();
+        if (foundBytes > bytesMax || !digest(stored.getData()).equals(sent.getData())) {
+            return false;
+        }
+        // The store compares the stream and the type.
+        sent.setData(stored.getData()).setMetadata(stored.getMetadata());
+        return true;
+    }
+
+    private static ByteString digest(ByteString data) {
+        MessageDigest sha256 = EventHasher.sha256();
+        sha256.update(data.asReadOnlyByteBuffer());
+        return ByteString.copyFrom(sha256.digest());
+    }
+}
