@@ -204,7 +204,10 @@ class UnfinishedErasureTest {
                     call,
                     EraseResponse.newBuilder()
                             .setHasMore(isRefusedHalfway)
-                            .setEvents(erasesAfterReceipt && !hasIssuedReceipt ? 1 : 0)
+                            .setEvents(
+                                    isRefusedHalfway || (erasesAfterReceipt && !hasIssuedReceipt)
+                                            ? 1
+                                            : 0)
                             .build());
         }
 

@@ -41,7 +41,10 @@ public final class Erasures {
         for (EraseRequest request : events.toRequests(false)) {
             EraseResponse response;
             do {
-                response = send(request, !responses.isEmpty());
+                response =
+                        send(
+                                request,
+                                responses.stream().anyMatch(earlier -> earlier.getEvents() > 0));
                 responses.add(response);
             } while (response.getHasMore());
         }

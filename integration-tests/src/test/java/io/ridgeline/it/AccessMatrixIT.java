@@ -132,7 +132,7 @@ class AccessMatrixIT {
         TRIMMERS_OF_THE_STREAM,
         ERASERS_OF_THE_STREAM,
         ERASERS_AND_OPERATORS,
-        ANY_ROLE_FOR_THE_STREAM,
+        READERS_AND_OPERATORS_OF_THE_STREAM,
         OPERATORS,
         UNLIMITED_OPERATORS,
         BACKUPS,
@@ -147,7 +147,8 @@ class AccessMatrixIT {
                 case EVERYBODY -> true;
                 case ALL_USERS -> !caller.token().isEmpty();
                 case ANY_ROLE -> reads || caller.has("operator", "eraser");
-                case ANY_ROLE_FOR_THE_STREAM -> ANY_ROLE.admits(caller) && !caller.isLimited();
+                case READERS_AND_OPERATORS_OF_THE_STREAM ->
+                        (reads || caller.has("operator")) && !caller.isLimited();
                 case READERS -> reads;
                 case READERS_OF_THE_STREAM -> reads && !caller.isLimited();
                 case WRITERS -> writes;
@@ -291,7 +292,7 @@ class AccessMatrixIT {
         put(rows, Audience.ANY_ROLE, "ConsumerGroups", "ListGroups");
         put(
                 rows,
-                Audience.ANY_ROLE_FOR_THE_STREAM,
+                Audience.READERS_AND_OPERATORS_OF_THE_STREAM,
                 "ConsumerGroups",
                 "CreateGroup GetGroup ListParkedStreams AwaitGroup");
         put(
@@ -416,7 +417,11 @@ class AccessMatrixIT {
         String subscriptions = "persistentsubscriptions";
         put(rows, Audience.ALL_USERS, subscriptions, "restartsubsystem");
         put(rows, Audience.ANY_ROLE, subscriptions, "list");
-        put(rows, Audience.ANY_ROLE_FOR_THE_STREAM, subscriptions, "create update getinfo");
+        put(
+                rows,
+                Audience.READERS_AND_OPERATORS_OF_THE_STREAM,
+                subscriptions,
+                "create update getinfo");
         put(rows, Audience.READERS_OF_THE_STREAM, subscriptions, "read");
         put(rows, Audience.UNLIMITED_OPERATORS, subscriptions, "delete replayparked");
         assertThat(KurrentDbCalls.methods(node.channel()))
@@ -625,7 +630,7 @@ class AccessMatrixIT {
         put(rows, Audience.ANY_ROLE, "POST /console/api", "groups");
         put(rows, Audience.ERASERS_OF_THE_STREAM, "POST /console/api", "erase");
         put(rows, Audience.ERASERS_AND_OPERATORS, "POST /console/api", "receipt");
-        put(rows, Audience.ANY_ROLE_FOR_THE_STREAM, "POST /console/api", "group");
+        put(rows, Audience.READERS_AND_OPERATORS_OF_THE_STREAM, "POST /console/api", "group");
         put(rows, Audience.READERS_OF_THE_STREAM, "POST /console/api", "events tail");
         String console =
                 Files.readString(
@@ -715,7 +720,7 @@ class AccessMatrixIT {
         put(rows, Audience.TRIMMERS_OF_THE_STREAM, "", "trimStream");
         put(rows, Audience.ERASERS_OF_THE_STREAM, "", "erase");
         put(rows, Audience.ERASERS_AND_OPERATORS, "", "getErasureReceipt");
-        put(rows, Audience.ANY_ROLE_FOR_THE_STREAM, "", "createGroup");
+        put(rows, Audience.READERS_AND_OPERATORS_OF_THE_STREAM, "", "createGroup");
         String event = "{'stream':'foreign-http','type':'Happened'}";
         Map<String, String> bodies =
                 Map.of(

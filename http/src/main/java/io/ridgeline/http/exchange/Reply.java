@@ -119,7 +119,8 @@ public final class Reply {
                         response.end();
                     });
         } else {
-            limit(part, response.end(Buffer.buffer(part)));
+            // Vert.x leaves out the body by itself only in HTTP/1.
+            limit(part, isBodiless() ? response.end() : response.end(Buffer.buffer(part)));
         }
     }
 

@@ -10,6 +10,7 @@ import io.restassured.specification.RequestSpecification;
 import io.ridgeline.it.process.CodeBlock;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.wire.Http;
 import io.ridgeline.spi.tck.FreePorts;
@@ -98,6 +99,26 @@ class HttpConventionsIT {
                 .atMost(PATIENCE)
                 .until(() ->
                         node.metric("ridgeline_memory_used_bytes", "use=\"subscriptions\"") == 0);
+    }
+
+    @Test
+    void headHasNoBodyInHttp2() {
+        TestEnvironment.assumeInstalled("curl");
+        for (String path : List.of("/v1/openapi.json", "/v1/streams/none")) {
+            Outcome head =
+                    Command.of(
+                                    folder,
+                                    "curl",
+                                    "-sS",
+                                    "--noproxy",
+                                    "*",
+                                    "--http2-prior-knowledge",
+                                    "--head",
+                                    "http://127.0.0.1:" + node.managementPort() + path)
+                            .run();
+            assertThat(head.exit()).as("%s", head).isZero();
+            assertThat(head.out()).startsWith("HTTP/2");
+        }
     }
 
     @Test

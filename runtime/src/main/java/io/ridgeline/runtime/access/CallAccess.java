@@ -108,7 +108,17 @@ public final class CallAccess {
     /// @param method the name of the method, for the error
     /// @throws RefusedException if not
     public void requireAnyRole(String method) {
-        if (user.roles().isEmpty()) {
+        if (!user.has(Permission.ERASE)) {
+            requireReaderOrOperator(method);
+        }
+    }
+
+    /// Checks that the user may read or operate.
+    ///
+    /// @param method the name of the method, for the error
+    /// @throws RefusedException if not
+    public void requireReaderOrOperator(String method) {
+        if (!user.has(Permission.READ) && !user.has(Permission.OPERATE)) {
             throw new RefusedException(
                     deny(
                             AccessRefusals.missingRole(

@@ -179,7 +179,7 @@ public final class GroupService {
     }
 
     public CompletableFuture<GroupChange> create(CreateGroupRequest request, CallAccess caller) {
-        caller.requireAnyRole("CreateGroup");
+        caller.requireReaderOrOperator("CreateGroup");
         return sendCreate(request, caller).thenApply(answer -> answer.as(GroupChange.parser()));
     }
 
@@ -216,13 +216,13 @@ public final class GroupService {
     }
 
     public CompletableFuture<GroupStatus> get(GetGroupRequest request, CallAccess caller) {
-        caller.requireAnyRole("GetGroup");
+        caller.requireReaderOrOperator("GetGroup");
         return query(request.getGroup(), Kind.GET, request, caller, GroupStatus.parser());
     }
 
     public CompletableFuture<ListParkedStreamsResponse> listParked(
             ListParkedStreamsRequest request, CallAccess caller) {
-        caller.requireAnyRole("ListParkedStreams");
+        caller.requireReaderOrOperator("ListParkedStreams");
         requireAtMost("limit", request.getLimit(), STREAMS_MAX);
         return query(
                         request.getGroup(),
@@ -241,7 +241,7 @@ public final class GroupService {
 
     public CompletableFuture<AwaitGroupResponse> await(
             AwaitGroupRequest request, CallAccess caller) {
-        caller.requireAnyRole("AwaitGroup");
+        caller.requireReaderOrOperator("AwaitGroup");
         requireAtMost("timeout_millis", request.getTimeoutMillis(), AWAIT_MILLIS_MAX);
         Duration timeout =
                 Duration.ofMillis(

@@ -54,7 +54,9 @@ class MonitoringQueryLimitTest {
         assertOverloaded(() ->
                 calls.subscribers(
                         ListSubscribersRequest.getDefaultInstance(), CallAccess.UNLIMITED));
-        assertOverloaded(() -> calls.auditRecords(ListAuditRecordsRequest.getDefaultInstance()));
+        assertOverloaded(() ->
+                calls.auditRecords(
+                        ListAuditRecordsRequest.getDefaultInstance(), CallAccess.UNLIMITED));
         assertOverloaded(() -> calls.diagnostics(CallAccess.UNLIMITED));
         assertOverloaded(features.layouts()::describe);
     }

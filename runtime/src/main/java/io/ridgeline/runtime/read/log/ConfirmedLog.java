@@ -16,7 +16,6 @@ import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.Selection;
-import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StreamEntries;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +31,7 @@ import java.util.function.Function;
 /// Each query here returns a complete result, or throws [RefusedException]: if the replica is not
 /// readable, was recovered, or has lost entries up to the index (decision 61).
 ///
-/// The queries are those of [LogReader]. They may block, and throw [StorageException]. Thread-safe.
+/// The queries are those of [LogReader]. They may block, and throw `StorageException`. Thread-safe.
 public final class ConfirmedLog {
     private final Partition partition;
     private final int history;

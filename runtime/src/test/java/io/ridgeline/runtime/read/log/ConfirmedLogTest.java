@@ -252,7 +252,7 @@ class ConfirmedLogTest {
     }
 
     /// A storage that returns one entry for each query, and the state of its partition.
-    private static final class Replica implements LogReader {
+    static final class Replica implements LogReader {
         final Partition partition = QuietLoop.withLog(PARTITION, this);
         Runnable duringNextRead = () -> {};
         private long size;

@@ -11,7 +11,6 @@ import io.ridgeline.engine.order.MergeSources;
 import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.runtime.memory.MemoryShare;
-import io.ridgeline.runtime.shard.QuietLoop;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.NewEvent;
@@ -20,7 +19,6 @@ import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogPosition;
-import io.ridgeline.spi.storage.LogReader;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
@@ -88,8 +86,8 @@ class MergeBuffersTest {
         }
 
         @Override
-        public LogReader reader() {
-            return new QuietLoop.UnusedReader();
+        public long lastUpTo(long ordinal, long lastSequence, Extent extent) {
+            throw new AssertionError("unexpected search");
         }
 
         @Override
