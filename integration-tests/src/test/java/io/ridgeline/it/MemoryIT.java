@@ -219,7 +219,9 @@ class MemoryIT {
     void idleSubscriptionsAreRefusedBeforeTheyFillTheHeap(Filter filter) throws Exception {
         SubscribeRequest request =
                 SubscribeRequest.newBuilder()
-                        .setAll(SubscribeRequest.AllSource.newBuilder().setOrdered(true))
+                        .setAll(
+                                SubscribeRequest.AllSource.newBuilder()
+                                        .setEnd(SubscribeRequest.End.getDefaultInstance()))
                         .setFilter(filter)
                         .build();
         ManagedChannel channel = node.newChannel();
