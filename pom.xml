@@ -48,9 +48,9 @@
     <module>plugins/schema-protobuf</module>
     <module>runtime</module>
     <module>deployment</module>
-    <module>console</module>
-    <module>kurrentdb</module>
-    <module>http</module>
+    <module>fronts/console</module>
+    <module>fronts/kurrentdb</module>
+    <module>fronts/http</module>
     <module>server</module>
     <module>benchmarks</module>
     <module>integration-tests</module>

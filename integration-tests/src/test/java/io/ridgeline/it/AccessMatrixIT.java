@@ -636,7 +636,7 @@ class AccessMatrixIT {
                 Files.readString(
                         TestEnvironment.root()
                                 .resolve(
-                                        "console/src/main/java/io/ridgeline/console/ConsoleApi.java"));
+                                        "fronts/console/src/main/java/io/ridgeline/console/ConsoleApi.java"));
         assertThat(
                         Pattern.compile("case \"(\\w+)\" ->")
                                 .matcher(console)

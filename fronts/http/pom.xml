@@ -5,11 +5,11 @@
     <groupId>io.ridgeline</groupId>
     <artifactId>ridgeline-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../pom.xml</relativePath>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>ridgeline-http</artifactId>
-  <name>Ridgeline :: http</name>
+  <name>Ridgeline :: fronts/http</name>
   <description>The HTTP API on the management port</description>
 
   <dependencies>

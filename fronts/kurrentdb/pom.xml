@@ -5,11 +5,11 @@
     <groupId>io.ridgeline</groupId>
     <artifactId>ridgeline-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../pom.xml</relativePath>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>ridgeline-kurrentdb</artifactId>
-  <name>Ridgeline :: kurrentdb</name>
+  <name>Ridgeline :: fronts/kurrentdb</name>
   <description>The gRPC protocol of KurrentDB on the client port</description>
 
   <dependencies>

@@ -5,11 +5,11 @@
     <groupId>io.ridgeline</groupId>
     <artifactId>ridgeline-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../pom.xml</relativePath>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>ridgeline-console</artifactId>
-  <name>Ridgeline :: console</name>
+  <name>Ridgeline :: fronts/console</name>
   <description>The web console on the management port</description>
 
   <dependencies>
