@@ -1,7 +1,10 @@
 package io.ridgeline.server;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -19,6 +22,12 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
 import io.quarkus.runtime.annotations.Recorder;
+import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.runtime.read.EventReceiver;
+import io.ridgeline.runtime.read.ReadTask;
+import io.ridgeline.runtime.read.cursor.PartitionCursor;
+import io.ridgeline.runtime.read.merge.PartitionMerge;
+import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.spi.storage.LogReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,20 +159,44 @@ class ArchitectureTest {
                     .onlyHaveDependentClassesThat()
                     .resideOutsideOfPackage("io.ridgeline.console..");
 
-    /// Everything else goes through the gRPC API, with its rights and limits.
+    /// A store checks the rights and the limits (decision 63). The fronts know only the types in
+    /// its methods.
     @ArchTest
-    static final ArchRule theHttpApiNeitherReadsNorAppendsByItself =
+    static final ArchRule frontsAppendAndReadOnlyThroughAStore =
             noClasses()
                     .that()
-                    .resideInAPackage("io.ridgeline.http..")
+                    .resideInAnyPackage("io.ridgeline.http..", "io.ridgeline.kurrentdb..")
                     .should()
-                    .dependOnClassesThat()
-                    .resideInAnyPackage(
-                            "io.ridgeline.runtime.append",
-                            "io.ridgeline.runtime.read..",
-                            "io.ridgeline.runtime.subscribe..",
-                            "io.ridgeline.runtime.group..",
-                            "io.ridgeline.runtime.shard..");
+                    .dependOnClassesThat(
+                            resideInAnyPackage(
+                                            "io.ridgeline.runtime.append",
+                                            "io.ridgeline.runtime.read..",
+                                            "io.ridgeline.runtime.subscribe..",
+                                            "io.ridgeline.runtime.group..",
+                                            "io.ridgeline.runtime.shard..")
+                                    .and(
+                                            not(
+                                                    belongToAnyOf(
+                                                            ScanRequest.class,
+                                                            EventReceiver.class,
+                                                            ReadTask.class)))
+                                    .or(belongToAnyOf(EventStoreGrpc.class)));
+
+    /// There is one loop over the events of a log (decision 62).
+    @ArchTest
+    static final ArchRule onlyAScanMovesACursorOrAMerge =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackages(
+                            "io.ridgeline.runtime.read.scan", "io.ridgeline.runtime.read.merge")
+                    .should()
+                    .accessTargetWhere(
+                            target(
+                                            owner(
+                                                    belongToAnyOf(
+                                                            PartitionCursor.class,
+                                                            PartitionMerge.class)))
+                                    .and(target(nameMatching("read|page|step"))));
 
     /// The storage's reader cannot tell a log that is being rebuilt from a short one (decision 61).
     @ArchTest

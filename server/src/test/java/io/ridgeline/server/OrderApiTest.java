@@ -59,7 +59,7 @@ class OrderApiTest {
     void disconnect() {
         subscriptions.cancel(null);
         channel.shutdownNow();
-        await().until(() -> node.features().subscriptions().open().count() == 0);
+        await().until(() -> node.features().subscriptions().count() == 0);
     }
 
     /// {@return the ordinals of some appends, each to a new stream}

@@ -50,7 +50,7 @@ class SubscribeApiTest {
         subscriptions.cancel(null);
         channel.shutdownNow();
         await().atMost(Duration.ofSeconds(20))
-                .until(() -> node.features().subscriptions().open().count() == 0);
+                .until(() -> node.features().subscriptions().count() == 0);
     }
 
     private Iterator<SubscribeFrame> subscribe(SubscribeRequest.Builder request) {

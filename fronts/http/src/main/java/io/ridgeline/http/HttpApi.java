@@ -15,18 +15,17 @@ import io.ridgeline.http.read.ListRoute;
 import io.ridgeline.http.read.ReadRoutes;
 import io.ridgeline.http.selection.Places;
 import io.ridgeline.runtime.access.AccessControl;
-import io.ridgeline.runtime.access.AccessRefusals;
-import io.ridgeline.runtime.access.Authentication;
 import io.ridgeline.runtime.access.Caller;
 import io.ridgeline.runtime.access.Credentials;
 import io.ridgeline.runtime.access.RequestOrigin;
-import io.ridgeline.runtime.access.User;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.local.LocalApi;
 import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.store.Stores;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -48,8 +47,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Checks the origin and the login of each request, and hands it to its route. The calls that the
-/// route makes check the rights.
+/// Checks the origin and the login of each request, and hands it to its route. The store checks the
+/// rights.
 @Singleton
 public final class HttpApi {
     private static final String DOCUMENT = "openapi.json";
@@ -58,15 +57,21 @@ public final class HttpApi {
     /// Half of the limit of the HTTP server, whose own refusal has no body.
     private static final int URL_CHARS_MAX = 32 << 10;
 
-    private final AccessControl access;
+    private final Stores stores;
     private final LocalApi local;
     private final BrowserPolicy browsers;
     private final Exchange.Bodies bodies;
     private final TransferLimiter responses;
     private final List<Route> routes = new ArrayList<>();
 
-    HttpApi(Node node, AccessControl access, LocalApi local, ClientPool clients, Vertx vertx) {
-        this.access = access;
+    HttpApi(
+            Node node,
+            AccessControl access,
+            Stores stores,
+            LocalApi local,
+            ClientPool clients,
+            Vertx vertx) {
+        this.stores = stores;
         this.local = local;
         RidgelineConfig config = node.configuration().values();
         var memory = node.features().memory();
@@ -147,24 +152,17 @@ public final class HttpApi {
 
     /// Precedes the calls, so that a stranger's body takes no memory.
     private Exchange.Login logIn(HttpServerRequest request, Credentials credentials, Reply reply) {
-        String address = request.remoteAddress().hostAddress();
-        Caller caller = new Caller(credentials, address);
-        return switch (access.authenticate(credentials)) {
-            case Authentication.Accepted(User user) ->
-                    new Exchange.Login(
-                            user.name(), caller, new DetachedChannel(local.channel(caller)));
-            case Authentication.Unavailable(String reason) -> {
-                if (MediaTypes.EVENT_STREAM.equals(request.getHeader(HttpHeaders.ACCEPT))) {
-                    reply.type(MediaTypes.EVENT_STREAM);
-                }
-                throw new Problem(AccessRefusals.cannotCheck(reason));
+        Caller caller = new Caller(credentials, request.remoteAddress().hostAddress());
+        try {
+            return new Exchange.Login(
+                    caller, stores.logIn(caller), () -> new DetachedChannel(local.channel(caller)));
+        } catch (RefusedException e) {
+            if (e.refusal().code() != ErrorCode.UNAUTHENTICATED
+                    && MediaTypes.EVENT_STREAM.equals(request.getHeader(HttpHeaders.ACCEPT))) {
+                reply.type(MediaTypes.EVENT_STREAM);
             }
-            case Authentication.Denied(String reason) -> {
-                Refusal refusal = AccessRefusals.unauthenticated(reason);
-                access.onDenied("address " + address, refusal.message());
-                throw new Problem(refusal);
-            }
-        };
+            throw e;
+        }
     }
 
     private Route.Match find(HttpServerRequest request, Reply reply) {

@@ -21,6 +21,7 @@ import io.ridgeline.kurrentdb.write.BatchAppendCall;
 import io.ridgeline.kurrentdb.write.DeleteCall;
 import io.ridgeline.runtime.local.LocalApi;
 import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.wire.ByteArrayMarshaller;
 import io.vertx.grpc.VertxServerBuilder;
 import jakarta.inject.Singleton;
@@ -31,9 +32,11 @@ import java.util.Map;
 @Singleton
 final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder> {
     private final Node node;
+    private final Stores stores;
     private final LocalApi api;
 
-    KurrentDbFront(Node node, LocalApi api) {
+    KurrentDbFront(Node node, Stores stores, LocalApi api) {
+        this.stores = stores;
         this.node = node;
         this.api = api;
     }
@@ -52,6 +55,7 @@ final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder
                                                     call,
                                                     headers,
                                                     node,
+                                                    stores,
                                                     api,
                                                     front -> serve(each, front))
                                     : refusing(

@@ -3,6 +3,8 @@ package io.ridgeline.runtime.access;
 import io.ridgeline.runtime.access.Account.Login;
 import io.ridgeline.runtime.config.Exemption;
 import io.ridgeline.runtime.config.RidgelineConfig;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.config.ConfigurationException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -154,9 +156,25 @@ public final class AccessControl {
     }
 
     /// {@return the access of a call by a user}
-    CallAccess accessOf(User user, String address) {
+    public CallAccess accessOf(User user, String address) {
         return new CallAccess(
                 user, address, sharedKeys, allows(Exemption.LIMITED_OPERATORS), this::onDenied);
+    }
+
+    /// {@return the user of a caller}
+    ///
+    /// @throws RefusedException if its login is wrong, or cannot be checked at the moment
+    public User logIn(Caller caller) {
+        return switch (authenticate(caller.credentials())) {
+            case Authentication.Accepted(User user) -> user;
+            case Authentication.Unavailable(String reason) ->
+                    throw new RefusedException(AccessRefusals.cannotCheck(reason));
+            case Authentication.Denied(String reason) -> {
+                Refusal refusal = AccessRefusals.unauthenticated(reason);
+                onDenied("address " + caller.address(), refusal.message());
+                throw new RefusedException(refusal);
+            }
+        };
     }
 
     /// {@return whether users of an identity provider can log in}

@@ -10,23 +10,14 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.runtime.call.TrackedCall;
-import io.ridgeline.runtime.refusal.Refusal;
-import java.util.Map;
+import io.ridgeline.runtime.refusal.RefusedException;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jboss.logging.Logger;
-import org.jspecify.annotations.Nullable;
 
 /// Authenticates each call, and checks that a role of the user allows it.
 ///
-/// Long-lived calls are checked again every few seconds, and end when their token has expired, or
-/// the rights of their user have changed. A `ShortReads` call is also checked for each request, so
-/// that a read in it needs the same login as a call of its own.
+/// Long-lived calls are among the [OpenCalls]. A `ShortReads` call is also checked for each
+/// request, so that a read in it needs the same login as a call of its own.
 public final class AccessInterceptor implements ServerInterceptor {
-    private static final Logger LOG = Logger.getLogger(AccessInterceptor.class);
 
     /// Load balancers and orchestrators ask the first whether the node is ready. Clients of
     /// KurrentDB use the others to find a node, and send no credentials to them.
@@ -40,15 +31,12 @@ public final class AccessInterceptor implements ServerInterceptor {
             EventStoreGrpc.getShortReadsMethod().getFullMethodName();
 
     private final AccessControl access;
-    private final Set<OpenCall> openCalls = ConcurrentHashMap.newKeySet();
-
-    /// A call that can last for a long time.
-    private record OpenCall(
-            Credentials credentials, User user, RevocableCall<?, ?> call, TrackedCall tracked) {}
+    private final OpenCalls openCalls;
 
     /// @param access knows the users
-    public AccessInterceptor(AccessControl access) {
+    public AccessInterceptor(AccessControl access, OpenCalls openCalls) {
         this.access = access;
+        this.openCalls = openCalls;
     }
 
     @Override
@@ -59,52 +47,17 @@ public final class AccessInterceptor implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         Caller caller = Caller.of(call, headers);
-        if (caller.isNode()) {
-            return Contexts.interceptCall(contextOf(caller, User.NODE), call, headers, next);
-        } else if (!access.isEnabled()) {
-            return Contexts.interceptCall(contextOf(caller, User.ANYONE), call, headers, next);
+        CallAccess rights;
+        try {
+            rights = access.accessOf(access.logIn(caller), caller.address());
+            MethodRights.of(method)
+                    .ifPresent(needed ->
+                            rights.require(needed, String.valueOf(method.getBareMethodName())));
+        } catch (RefusedException e) {
+            e.refusal().end(call::close);
+            return new ServerCall.Listener<>() {};
         }
-        return switch (access.authenticate(caller.credentials())) {
-            case Authentication.Denied denied ->
-                    deny(
-                            call,
-                            "address " + caller.address(),
-                            AccessRefusals.unauthenticated(denied.reason()));
-            case Authentication.Unavailable(String reason) ->
-                    end(call, AccessRefusals.cannotCheck(reason));
-            case Authentication.Accepted(User user) -> {
-                Permission needed = MethodRights.of(method).orElse(null);
-                yield needed == null || user.has(needed)
-                        ? start(call, headers, next, caller, user)
-                        : deny(call, "user " + user.name(), missingRole(user, method, needed));
-            }
-        };
-    }
-
-    private <Q> ServerCall.Listener<Q> deny(ServerCall<Q, ?> call, String caller, Refusal refusal) {
-        access.onDenied(caller, refusal.message());
-        return end(call, refusal);
-    }
-
-    private static <Q> ServerCall.Listener<Q> end(ServerCall<Q, ?> call, Refusal refusal) {
-        refusal.end(call::close);
-        return new ServerCall.Listener<>() {};
-    }
-
-    private static Refusal missingRole(
-            User user, MethodDescriptor<?, ?> method, Permission needed) {
-        return AccessRefusals.missingRole(
-                user.name(),
-                String.valueOf(method.getBareMethodName()),
-                Stream.of(Role.values())
-                        .filter(role -> role.has(needed))
-                        .map(Role::toString)
-                        .collect(Collectors.joining(" or ")));
-    }
-
-    private Context contextOf(Caller caller, User user) {
-        return caller.attachedTo(
-                access.accessOf(user, caller.address()).attachedTo(Context.current()));
+        return start(call, headers, next, caller, rights);
     }
 
     private <Q, R> ServerCall.Listener<Q> start(
@@ -112,16 +65,18 @@ public final class AccessInterceptor implements ServerInterceptor {
             Metadata headers,
             ServerCallHandler<Q, R> next,
             Caller caller,
-            User user) {
-        Context context = contextOf(caller, user);
+            CallAccess rights) {
+        Context context = caller.attachedTo(rights.attachedTo(Context.current()));
         TrackedCall tracked = TrackedCall.current();
         if (tracked == null
+                || !access.isEnabled()
                 || call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {
             return Contexts.interceptCall(context, call, headers, next);
         }
         RevocableCall<Q, R> revocable = new RevocableCall<>(call);
-        OpenCall open = new OpenCall(caller.credentials(), user, revocable, tracked);
-        openCalls.add(open);
+        OpenCalls.OpenCall open =
+                openCalls.add(
+                        caller.credentials(), rights.user(), revocable::revoke, tracked::reset);
         boolean checksEachRequest =
                 SHORT_READS.equals(call.getMethodDescriptor().getFullMethodName());
         return new SimpleForwardingServerCallListener<>(
@@ -129,7 +84,7 @@ public final class AccessInterceptor implements ServerInterceptor {
             @Override
             public void onMessage(Q message) {
                 if (checksEachRequest) {
-                    revokeIfChanged(open);
+                    open.revokeIfChanged();
                 }
                 if (!revocable.isRevoked()) {
                     super.onMessage(message);
@@ -138,13 +93,13 @@ public final class AccessInterceptor implements ServerInterceptor {
 
             @Override
             public void onCancel() {
-                openCalls.remove(open);
+                open.close();
                 super.onCancel();
             }
 
             @Override
             public void onComplete() {
-                openCalls.remove(open);
+                open.close();
                 if (revocable.isRevoked()) {
                     super.onCancel();
                 } else {
@@ -152,42 +107,5 @@ public final class AccessInterceptor implements ServerInterceptor {
                 }
             }
         };
-    }
-
-    /// Reads changed users, and ends the calls of those that have lost their rights. Called every
-    /// few seconds by one thread; may block.
-    public void refresh() {
-        access.refreshUsers();
-        Map<String, String> changes = new TreeMap<>();
-        for (OpenCall open : openCalls) {
-            if (open.call.isRevoked()) {
-                // The reason is still queued behind responses that the client does not read.
-                open.tracked.reset();
-                continue;
-            }
-            String change = revokeIfChanged(open);
-            if (change != null) {
-                changes.put(open.user.name(), change);
-            }
-        }
-        changes.forEach(
-                (user, change) -> LOG.infof("ended the open calls of user %s: %s", user, change));
-    }
-
-    /// {@return why the call was ended; null if its login is as it was}
-    private @Nullable String revokeIfChanged(OpenCall open) {
-        String change =
-                switch (access.authenticate(open.credentials)) {
-                    case Authentication.Accepted(User user) ->
-                            user.equals(open.user)
-                                    ? null
-                                    : "the rights of user " + user.name() + " have changed";
-                    case Authentication.Denied(String reason) -> reason;
-                    case Authentication.Unavailable(String reason) -> reason;
-                };
-        if (change != null) {
-            open.call.revoke(AccessRefusals.loginEnded(change));
-        }
-        return change;
     }
 }

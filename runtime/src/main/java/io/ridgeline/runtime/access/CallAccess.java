@@ -12,6 +12,8 @@ import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The streams that a call may access. [AccessInterceptor] has already checked that the caller has
@@ -22,6 +24,10 @@ public final class CallAccess {
     /// Access to all streams.
     public static final CallAccess UNLIMITED =
             new CallAccess(User.ANYONE, "", new SharedKeys(List.of(), false), false, (_, _) -> {});
+
+    /// The access of the node itself, which also sees its own streams.
+    public static final CallAccess NODE =
+            new CallAccess(User.NODE, "", new SharedKeys(List.of(), false), false, (_, _) -> {});
 
     private final User user;
     private final String address;
@@ -61,6 +67,27 @@ public final class CallAccess {
     /// {@return a context in which [#current] returns this}
     public Context attachedTo(Context context) {
         return context.withValue(KEY, this);
+    }
+
+    /// {@return the user}
+    public User user() {
+        return user;
+    }
+
+    /// Checks that a role of the user has a permission.
+    ///
+    /// @param method the name of the method, for the error
+    /// @throws RefusedException if not
+    public void require(Permission needed, String method) {
+        if (!user.has(needed)) {
+            String roles =
+                    Stream.of(Role.values())
+                            .filter(role -> role.has(needed))
+                            .map(Role::toString)
+                            .collect(Collectors.joining(" or "));
+            throw new RefusedException(
+                    deny(AccessRefusals.missingRole(user.name(), method, roles)));
+        }
     }
 
     /// {@return the name of the user; empty without authentication}

@@ -12,8 +12,6 @@ import java.net.SocketAddress;
 /// @param credentials those that it has sent
 /// @param address its IP address, for logs and audit records
 public record Caller(Credentials credentials, String address) {
-    /// The node itself, which has all rights, and sees its own streams.
-    public static final Caller NODE = new Caller(new Credentials("", null), "");
 
     private static final Context.Key<Caller> KEY = Context.key("ridgeline-caller");
 
@@ -48,12 +46,6 @@ public record Caller(Credentials credentials, String address) {
         return address instanceof InetSocketAddress ip && ip.getAddress() != null
                 ? ip.getAddress().getHostAddress()
                 : String.valueOf(address);
-    }
-
-    /// {@return whether this is [#NODE]}
-    @SuppressWarnings("ReferenceEquality") // An equal value could come from the network.
-    boolean isNode() {
-        return this == NODE;
     }
 
     /// {@return a context in which [#current] returns this}

@@ -66,10 +66,15 @@ final class AppendBatch implements ShardInput {
         loop.submit(this);
     }
 
-    /// Submits the batch, or executes it on the calling thread if the shard is idle.
+    /// Submits the batch, or executes it on the calling thread if the shard is idle. A virtual
+    /// thread must not call the storage (decision 20).
     void submitOrRun() {
         admission.count(appends, bytes);
-        loop.submitOrRun(this);
+        if (Thread.currentThread().isVirtual()) {
+            loop.submit(this);
+        } else {
+            loop.submitOrRun(this);
+        }
     }
 
     @Override

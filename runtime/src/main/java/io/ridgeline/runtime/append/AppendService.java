@@ -1,10 +1,12 @@
 package io.ridgeline.runtime.append;
 
 import io.grpc.ServerCall;
-import io.grpc.stub.StreamObserver;
+import io.ridgeline.api.wire.MalformedProtoException;
+import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.append.message.AppendLimits;
 import io.ridgeline.runtime.append.message.AppendRequestParser;
+import io.ridgeline.runtime.append.message.AppendResponseWriter;
 import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.config.RidgelineConfig;
@@ -15,8 +17,12 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.EncodedMessage;
+import io.ridgeline.runtime.wire.ProtoOutput;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 
-/// The entry point for appends: it begins their calls. Thread-safe.
+/// The entry point for appends. Thread-safe.
 public final class AppendService {
     private final NodeContext context;
     private final UnreadResponses unreadResponses;
@@ -48,10 +54,78 @@ public final class AppendService {
                         context.addresses());
     }
 
-    /// {@return the listener for an `Append` call}
-    public ServerCall.Listener<byte[]> append(
-            ServerCall<byte[], EncodedMessage> call, long callDeadlineNanos) {
-        return new AppendCall(call, dependencies, callDeadlineNanos).start();
+    /// Checks an `AppendRequest`, and passes it to its shard.
+    ///
+    /// @param result gets the `AppendResponse`, or a [RefusedException]
+    /// @return completes once a later append cannot overtake it
+    /// @throws RefusedException if it is malformed
+    public CompletableFuture<?> submit(
+            byte[] message,
+            CallAccess caller,
+            long deadlineNanos,
+            CompletableFuture<EncodedMessage> result) {
+        List<ParsedAppend> parsed;
+        try {
+            parsed =
+                    List.of(
+                            AppendRequestParser.parseRequest(
+                                    message,
+                                    dependencies.limits(),
+                                    System.currentTimeMillis() * 1_000));
+        } catch (MalformedProtoException e) {
+            throw RefusedException.invalid("message", "is not an AppendRequest: " + e.getMessage());
+        }
+        return (dependencies.check().isNeeded(parsed)
+                        ? dependencies.check().check(parsed)
+                        : CompletableFuture.completedFuture(parsed))
+                .thenAccept(checked -> route(checked, caller, deadlineNanos, result));
+    }
+
+    private void route(
+            List<ParsedAppend> appends,
+            CallAccess caller,
+            long deadlineNanos,
+            CompletableFuture<EncodedMessage> result) {
+        CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        AppendRouter.RoutedAppends routed =
+                dependencies
+                        .router()
+                        .route(appends, caller, deadlineNanos, () -> answered.complete(true));
+        PendingAppend append = routed.appends().getFirst();
+        CompletableFuture<?> _ =
+                answered.thenRun(() -> answer(append, result))
+                        .whenComplete((_, failure) -> {
+                            if (failure != null) {
+                                result.completeExceptionally(failure);
+                            }
+                        });
+        if (routed.hasRefusals()) {
+            answered.complete(true);
+        } else {
+            routed.submit();
+        }
+    }
+
+    private void answer(PendingAppend append, CompletableFuture<EncodedMessage> result) {
+        Refusal refusal = append.refusal();
+        if (refusal == null && append.result() instanceof AppendResult.Appended appended) {
+            ProtoOutput out = new ProtoOutput(64);
+            AppendResponseWriter.writeResponse(out, appended);
+            Partition forwarded = append.forwardedPartition();
+            if (forwarded != null) {
+                AppendResponseWriter.writeResponseCoordinator(
+                        out, CoordinatorHint.of(forwarded, dependencies.addresses()));
+            }
+            result.complete(out.toMessage());
+        } else {
+            result.completeExceptionally(
+                    new RefusedException(
+                            refusal != null
+                                    ? refusal
+                                    : AppendRefusals.of(
+                                            Objects.requireNonNull(append.result()),
+                                            dependencies.addresses())));
+        }
     }
 
     /// {@return the listener for an `AppendStream` call}
@@ -60,11 +134,13 @@ public final class AppendService {
         return new AppendStreamCall(call, dependencies, unreadResponses, callDeadlineNanos).start();
     }
 
-    /// Answers an `AppendAcross` call.
-    public void appendAcross(
-            byte[] message, long callDeadlineNanos, StreamObserver<EncodedMessage> response) {
-        new AppendAcrossCall(dependencies, context, admission, driver, response)
-                .start(message, callDeadlineNanos);
+    /// {@return the response to an `AppendAcrossRequest`}
+    ///
+    /// @throws RefusedException if it is malformed
+    public CompletableFuture<EncodedMessage> appendAcross(
+            byte[] message, CallAccess caller, long deadlineNanos) {
+        return new AppendAcross(dependencies, context, admission, driver, caller)
+                .start(message, deadlineNanos);
     }
 
     /// Parses an `AppendRequest` that another feature submits, with the checks of an `Append` call.

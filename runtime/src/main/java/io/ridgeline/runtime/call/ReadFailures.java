@@ -9,7 +9,7 @@ import org.jboss.logging.Logger;
 /// Turns the exception of a read into the error for its caller, so that it does not affect other
 /// reads on the thread.
 public final class ReadFailures {
-    private static final Logger LOG = Logger.getLogger(StreamingCall.class);
+    private static final Logger LOG = Logger.getLogger(ReadFailures.class);
 
     private ReadFailures() {}
 

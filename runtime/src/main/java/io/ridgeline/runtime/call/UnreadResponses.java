@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.call;
 
-import io.grpc.Context;
 import io.ridgeline.runtime.memory.MemoryShare;
 import java.time.Duration;
 import java.util.Comparator;
@@ -19,9 +18,6 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 public final class UnreadResponses {
     private static final Duration SLOW_AFTER = Duration.ofSeconds(1);
 
-    private static final Context.Key<Integer> WEIGHT =
-            Context.keyWithDefault("ridgeline-response-weight", 1);
-
     /// The share is sized for direct memory. On the heap, only a quarter of it fits beside the
     /// other shares.
     private static final int HEAP_WEIGHT = 4;
@@ -35,9 +31,13 @@ public final class UnreadResponses {
         this.memory = memory;
     }
 
-    /// {@return the context for a call whose unread responses wait on the heap}
-    public static Context onHeap(Context context) {
-        return context.withValue(WEIGHT, HEAP_WEIGHT);
+    /// {@return the unread responses of a call}
+    ///
+    /// @param wake continues the call after it had to wait for memory
+    /// @param reset ends the call and drops its unread responses
+    /// @param isOnHeap whether they may wait on the heap
+    public UnreadResponse open(Runnable wake, Runnable reset, boolean isOnHeap) {
+        return new UnreadResponse(this, wake, reset, isOnHeap ? HEAP_WEIGHT : 1);
     }
 
     /// {@return the unread responses of the call of the current gRPC context}
@@ -45,7 +45,7 @@ public final class UnreadResponses {
     /// @param wake continues the call after it had to wait for memory
     public UnreadResponse forCurrentCall(Runnable wake) {
         TrackedCall call = TrackedCall.current();
-        return new UnreadResponse(this, wake, call == null ? () -> {} : call::reset, WEIGHT.get());
+        return open(wake, call == null ? () -> {} : call::reset, false);
     }
 
     /// Resets calls of slow clients if other calls wait for memory. Called about once a second.

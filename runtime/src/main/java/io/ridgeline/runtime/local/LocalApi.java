@@ -20,11 +20,12 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The node's gRPC API for the fronts of other protocols (decision 49). Calls pass the same checks
-/// of rights and the same limits as those from the network, without a socket. Thread-safe.
+/// The node's gRPC API for the commands and groups of other protocols (decision 49). Calls pass the
+/// same checks of rights and get the same audit records as those from the network, without a
+/// socket. Appends and reads use a `Store` instead. Thread-safe.
 ///
 /// Responses arrive on the threads of the node, so a caller that may block or take long sets an
-/// executor. One that does not request further responses counts as a slow reader, and may be reset.
+/// executor.
 public final class LocalApi implements AutoCloseable {
     private final Supplier<List<ServerServiceDefinition>> services;
     private final UnaryOperator<InProcessServerBuilder> guards;

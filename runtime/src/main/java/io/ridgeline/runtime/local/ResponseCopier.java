@@ -8,7 +8,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.ridgeline.runtime.call.CallMemory;
-import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.wire.EncodedMessage;
 
 /// Copies encoded responses when they are sent, as a network transport does. Their buffer is used
@@ -18,7 +17,7 @@ final class ResponseCopier implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         return Contexts.interceptCall(
-                CallMemory.ofFront(UnreadResponses.onHeap(Context.current())),
+                Context.current().withValue(CallMemory.IS_TRANSLATED, true),
                 new SimpleForwardingServerCall<>(call) {
                     @Override
                     @SuppressWarnings("unchecked") // The copy has the class of the message.

@@ -18,8 +18,13 @@ public final class MemoryShare {
     ///
     /// @return whether the memory was taken
     public boolean tryTake(long bytes) {
+        return tryTake(bytes, limitBytes);
+    }
+
+    /// Does the same within a part of the share.
+    public boolean tryTake(long bytes, long partBytes) {
         long before = usedBytes.getAndAdd(bytes);
-        if (before > 0 && before + bytes > limitBytes) {
+        if (before > 0 && before + bytes > partBytes) {
             usedBytes.getAndAdd(-bytes);
             return false;
         }

@@ -24,7 +24,7 @@ import io.ridgeline.runtime.repair.RepairCalls;
 import io.ridgeline.runtime.repair.Scrubber;
 import io.ridgeline.runtime.schema.SchemaRegistry;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.subscribe.SubscribeService;
+import io.ridgeline.runtime.subscribe.Subscriptions;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.ProtocolVersions;
 import java.time.Duration;
@@ -44,7 +44,7 @@ public record Features(
         BlockingCalls monitoringQueries,
         UserReplica users,
         ReadService reads,
-        SubscribeService subscriptions,
+        Subscriptions subscriptions,
         SchemaRegistry schemas,
         AppendService appends,
         OperatorCommands commands,
@@ -89,7 +89,7 @@ public record Features(
                 monitoringQueries,
                 new UserReplica(context, access),
                 reads,
-                new SubscribeService(context, reads, unread, memory.share(MemoryUse.SUBSCRIPTIONS)),
+                new Subscriptions(context, reads.executor(), settings),
                 schemas,
                 new AppendService(
                         context, config, remotes, unread, schemas.validator(), appendMemory),
@@ -108,7 +108,7 @@ public record Features(
 
     /// Adds a partition of clients, before its loop serves it.
     void addPartition(Partition partition) {
-        subscriptions.open().addPartition(partition);
+        subscriptions.addPartition(partition);
         reads.addPartition(partition);
         appends.addPartition(partition);
         groups.addPartition(partition);
@@ -125,6 +125,6 @@ public record Features(
         context.threads().stopTimers();
         users.close();
         reads.stop();
-        subscriptions.open().stop();
+        subscriptions.stop();
     }
 }

@@ -125,7 +125,7 @@ public final class Node {
                 features.memory(),
                 features.remoteNodes(),
                 features.appends(),
-                features.subscriptions().open(),
+                features.subscriptions(),
                 features.schemas().validator(),
                 features.groups(),
                 features.backups()::lastBackupMillis);

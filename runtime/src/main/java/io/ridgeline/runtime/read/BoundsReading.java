@@ -4,7 +4,6 @@ import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.runtime.access.NoticeStreams;
-import io.ridgeline.runtime.call.StreamingCall.Step;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
@@ -12,8 +11,8 @@ import io.ridgeline.runtime.read.position.KeyPartitions;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.PartitionEnds;
 import io.ridgeline.runtime.read.position.ReadIndex;
-import io.ridgeline.runtime.read.position.ReadIndexes;
 import io.ridgeline.runtime.read.position.ReadRefusals;
+import io.ridgeline.runtime.read.scan.ScanContext;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.StreamKey;
@@ -21,28 +20,24 @@ import io.ridgeline.spi.event.Trim;
 import org.jspecify.annotations.Nullable;
 
 /// Answers a `GetBoundsRequest`.
-final class BoundsReading implements Reading {
+public final class BoundsReading implements Reading<GetBoundsResponse> {
     private final GetBoundsRequest received;
     private final LocalPartitions partitions;
-    private final ReadContext context;
+    private final ScanContext context;
     private final CallReadIndexes readIndexes;
 
     /// Null until the read index is requested.
     private @Nullable PartitionCursor cursor;
 
-    BoundsReading(
-            GetBoundsRequest received,
-            ReadIndexes readIndexes,
-            LocalPartitions partitions,
-            ReadContext context) {
+    public BoundsReading(GetBoundsRequest received, ScanContext context) {
         this.received = received;
-        this.partitions = partitions;
+        this.partitions = context.partitions();
         this.context = context;
-        this.readIndexes = new CallReadIndexes(readIndexes, context.wake());
+        this.readIndexes = new CallReadIndexes(context.readIndexes(), context.wake());
     }
 
     @Override
-    public Step step(ReadOutput output) {
+    public Step step(ReadOutput<? super GetBoundsResponse> output) {
         if (!readIndexes.areKnown()) {
             return Step.WAIT;
         }

@@ -3,16 +3,16 @@ package io.ridgeline.runtime.read;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetEventRequest;
+import io.ridgeline.api.v1.GetEventResponse;
 import io.ridgeline.engine.Protocol;
-import io.ridgeline.runtime.call.StreamingCall.Step;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.Positions;
-import io.ridgeline.runtime.read.position.ReadIndexes;
+import io.ridgeline.runtime.read.scan.ScanContext;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.wire.RecordedEventWriter;
+import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
@@ -28,28 +28,23 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /// Answers a `GetEventRequest`.
-final class EventLookupReading implements Reading {
-    private static final int RESPONSE_EVENT = 1;
+public final class EventLookupReading implements Reading<GetEventResponse> {
 
     private final GetEventRequest received;
     private final LocalPartitions partitions;
-    private final ReadContext context;
+    private final ScanContext context;
     private final CallReadIndexes readIndexes;
     private boolean boundsRequested;
 
-    EventLookupReading(
-            GetEventRequest received,
-            ReadIndexes readIndexes,
-            LocalPartitions partitions,
-            ReadContext context) {
+    public EventLookupReading(GetEventRequest received, ScanContext context) {
         this.received = received;
-        this.partitions = partitions;
+        this.partitions = context.partitions();
         this.context = context;
-        this.readIndexes = new CallReadIndexes(readIndexes, context.wake());
+        this.readIndexes = new CallReadIndexes(context.readIndexes(), context.wake());
     }
 
     @Override
-    public Step step(ReadOutput output) {
+    public Step step(ReadOutput<? super GetEventResponse> output) {
         UUID id = Uuids.parse("id", received.getId().asReadOnlyByteBuffer());
         if (!boundsRequested) {
             boundsRequested = true;
@@ -60,7 +55,7 @@ final class EventLookupReading implements Reading {
         }
 
         String key = received.getPartitionKey();
-        Found found =
+        StoredEvent found =
                 (key.isEmpty()
                                 ? findInAll(id)
                                 : partitions.localPartitionsOfKey(key).all().reversed().stream()
@@ -71,15 +66,12 @@ final class EventLookupReading implements Reading {
                                         ErrorCode.NOT_FOUND,
                                         "no event " + id,
                                         Map.of("id", id.toString())));
-        write(found.partition, found.transaction, found.event, output);
+        output.accept(found);
         return Step.DONE;
     }
 
-    /// An event as the caller sees it.
-    private record Found(Partition partition, Transaction transaction, Events event) {}
-
-    private Optional<Found> findInAll(UUID id) {
-        SortedMap<String, Found> byKey = new TreeMap<>();
+    private Optional<StoredEvent> findInAll(UUID id) {
+        SortedMap<String, StoredEvent> byKey = new TreeMap<>();
         // A partition that cannot be read matters only if no other one has the event.
         RefusedException unreadable = null;
         for (Partition partition : partitions.partitions(received.getPartitionsList())) {
@@ -151,7 +143,7 @@ final class EventLookupReading implements Reading {
     }
 
     /// {@return the event; empty also if it is trimmed, or the caller may not see it}
-    private Optional<Found> find(Partition partition, String key, UUID id) {
+    private Optional<StoredEvent> find(Partition partition, String key, UUID id) {
         ConfirmedLog log = logOf(partition);
         EventLocation location = log.event(key, id).orElse(null);
         if (location == null) {
@@ -160,7 +152,7 @@ final class EventLookupReading implements Reading {
         Transaction transaction = location.entry().transaction();
         for (Events event = transaction.events(); event.next(); ) {
             if (event.place() == location.place()) {
-                List<Found> visible = new ArrayList<>(1);
+                List<StoredEvent> visible = new ArrayList<>(1);
                 return context.access().canSee(event)
                                 && log.hidden(transaction.streams().get(event.streamPlace()))
                                         .show(
@@ -168,26 +160,17 @@ final class EventLookupReading implements Reading {
                                                 event,
                                                 (shown, only) ->
                                                         visible.add(
-                                                                new Found(partition, shown, only)),
+                                                                new StoredEvent(
+                                                                        partition.id(),
+                                                                        log.history(),
+                                                                        shown,
+                                                                        only,
+                                                                        false)),
                                                 () -> false)
                         ? Optional.of(visible.getFirst())
                         : Optional.empty();
             }
         }
         throw new IllegalStateException("no event at place " + location.place());
-    }
-
-    private static void write(
-            Partition partition, Transaction transaction, Events event, ReadOutput output) {
-        if (output.reserve(event)) {
-            RecordedEventWriter.write(
-                    output.response(),
-                    RESPONSE_EVENT,
-                    partition.id(),
-                    partition.published().history(),
-                    transaction,
-                    event,
-                    false);
-        }
     }
 }

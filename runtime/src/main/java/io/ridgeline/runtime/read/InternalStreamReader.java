@@ -1,14 +1,15 @@
 package io.ridgeline.runtime.read;
 
-import io.ridgeline.runtime.read.cursor.EventSink;
-import io.ridgeline.runtime.read.cursor.PartitionCursor;
+import io.ridgeline.engine.order.LogMerge;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.KeyPartitions;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndex;
+import io.ridgeline.runtime.read.scan.EventScan;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Reads a stream for the node itself. All methods block. One instance sees the events up to one
@@ -103,26 +105,27 @@ public final class InternalStreamReader {
     }
 
     /// Passes on the events from a version on, until the sink returns false.
-    public void scan(long fromVersion, Direction direction, EventSink sink) {
-        AtomicBoolean isOver = new AtomicBoolean();
-        EventSink watched =
-                (partition, transaction, event) -> {
-                    isOver.set(!sink.accept(partition, transaction, event));
-                    return !isOver.get();
-                };
-        for (Partition partition :
-                direction == Direction.FORWARD ? partitions.all() : partitions.all().reversed()) {
-            PartitionCursor cursor = new PartitionCursor(partition, stream, direction, fromVersion);
-            int bytes = FIRST_PAGE_BYTES;
-            while (!isOver.get() && readPage(cursor, bytes, watched)) {
-                bytes = Math.min(4 * bytes, PAGE_BYTES_MAX);
-            }
+    public void scan(long fromVersion, Direction direction, Predicate<StoredEvent> sink) {
+        AtomicBoolean goesOn = new AtomicBoolean(true);
+        EventScan scan =
+                EventScan.ofStream(
+                        stream,
+                        partitions,
+                        end,
+                        fromVersion,
+                        direction,
+                        event -> {
+                            goesOn.set(sink.test(event));
+                            return goesOn.get();
+                        });
+        int bytes = FIRST_PAGE_BYTES;
+        while (goesOn.get() && readPage(scan, bytes)) {
+            bytes = Math.min(4 * bytes, PAGE_BYTES_MAX);
         }
     }
 
-    private boolean readPage(PartitionCursor cursor, int bytesMax, EventSink sink) {
-        return refusingFailures(
-                () -> cursor.read(partitions.endOf(cursor.partition(), end), bytesMax, sink));
+    private static boolean readPage(EventScan scan, int bytesMax) {
+        return refusingFailures(() -> scan.step(bytesMax) == LogMerge.Pause.YIELDED);
     }
 
     private static <T> T refusingFailures(Supplier<T> query) {
@@ -140,14 +143,17 @@ public final class InternalStreamReader {
     public List<InternalEvent> read(long fromVersion, int bytesMax) {
         List<InternalEvent> events = new ArrayList<>();
 
-        EventSink sink = (_, _, event) -> events.add(InternalEvent.of(event));
-        for (Partition partition : partitions.all()) {
-            PartitionCursor cursor =
-                    new PartitionCursor(partition, stream, Direction.FORWARD, fromVersion);
-            boolean mayHaveMore = true;
-            while (events.isEmpty() && mayHaveMore) {
-                mayHaveMore = readPage(cursor, bytesMax, sink);
-            }
+        EventScan scan =
+                EventScan.ofStream(
+                        stream,
+                        partitions,
+                        end,
+                        fromVersion,
+                        Direction.FORWARD,
+                        event -> events.add(InternalEvent.of(event.content())));
+        boolean mayHaveMore = true;
+        while (events.isEmpty() && mayHaveMore) {
+            mayHaveMore = readPage(scan, bytesMax);
         }
         return events;
     }

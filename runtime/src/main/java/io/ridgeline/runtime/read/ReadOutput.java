@@ -1,25 +1,22 @@
 package io.ridgeline.runtime.read;
 
-import com.google.protobuf.MessageLite;
-import io.ridgeline.runtime.wire.ProtoOutput;
-import io.ridgeline.spi.event.Events;
+import io.ridgeline.runtime.wire.StoredEvent;
 
-/// Takes the responses of a [Reading].
-interface ReadOutput {
+/// Takes the results of a [Reading].
+///
+/// @param <N> the messages besides events
+public interface ReadOutput<N> {
     /// {@return the approximate size of a page to read from the storage}
     int pageBytes();
 
-    /// Asks for room for an event. Without it, the reading ends its step, and takes no other.
-    boolean reserve(Events event);
-
-    /// {@return the current response, to which the next event is written}
-    ProtoOutput response();
-
-    /// Notes that an event was written.
+    /// Takes an event.
     ///
     /// @return whether the step may go on
-    boolean onWritten();
+    boolean accept(StoredEvent event);
 
-    /// Adds a response without events, after the events so far.
-    void send(MessageLite response);
+    /// {@return whether it has events that no checkpoint has followed yet}
+    boolean hasOpenPage();
+
+    /// Takes a message that follows the events so far.
+    void send(N notice);
 }

@@ -9,8 +9,4 @@ public record ReadScope(MergeContext merges, Executor executor) {
     public LocalPartitions partitions() {
         return merges.partitions();
     }
-
-    ReadPlanner planner() {
-        return new ReadPlanner(partitions());
-    }
 }

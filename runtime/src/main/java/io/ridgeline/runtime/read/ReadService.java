@@ -1,18 +1,12 @@
 package io.ridgeline.runtime.read;
 
-import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.ridgeline.api.v1.GetBoundsRequest;
-import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
-import io.ridgeline.api.v1.ReadAllRequest;
-import io.ridgeline.api.v1.ReadPartitionRequest;
-import io.ridgeline.api.v1.ReadQueryRequest;
-import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.ShortRead;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.BlockingCalls;
+import io.ridgeline.runtime.call.CallMemory;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
@@ -22,6 +16,8 @@ import io.ridgeline.runtime.read.merge.MergeBuffers;
 import io.ridgeline.runtime.read.merge.MergeContext;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndexes;
+import io.ridgeline.runtime.read.scan.ScanContext;
+import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.shard.Partition;
@@ -30,15 +26,12 @@ import io.ridgeline.spi.NodeId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The entry point for reads. A small thread pool serves any number of calls, because a call that
 /// waits for its client or for another node does not hold a thread. Thread-safe.
 public final class ReadService {
-    private static final Metadata.Key<String> LOCAL_ONLY =
-            Metadata.Key.of("ridgeline-local-only", Metadata.ASCII_STRING_MARSHALLER);
 
     private final NodeContext node;
     private final ReadSettings settings;
@@ -115,12 +108,10 @@ public final class ReadService {
         fetcher.addPartition(partition);
     }
 
-    /// {@return the scope of a call with these headers}
-    public ReadScope scope(Metadata headers) {
-        return scope(headers.containsKey(LOCAL_ONLY));
-    }
-
-    private ReadScope scope(boolean isLocalOnly) {
+    /// {@return the scope of a call}
+    ///
+    /// @param isLocalOnly whether it reads only the replicas of this node
+    public ReadScope scope(boolean isLocalOnly) {
         return isLocalOnly || (node.hasPartitions() && node.partitions().areAllHere())
                 ? here
                 : anywhere;
@@ -131,69 +122,30 @@ public final class ReadService {
         return scope(false);
     }
 
-    /// {@return the listener for a `ReadStream` call}
-    public ServerCall.Listener<ReadStreamRequest> readStream(
-            ServerCall<ReadStreamRequest, EncodedMessage> call,
+    /// {@return the context for a read of a caller}
+    ///
+    /// @param timeoutNanos the time that the caller waits; it may be longer than the node's limit
+    /// @param memory null if the read is not counted
+    public ScanContext context(
             ReadScope scope,
-            long callDeadlineNanos) {
-        return call(call, scope, this::streamReading, callDeadlineNanos);
+            CallAccess access,
+            long timeoutNanos,
+            Runnable wake,
+            @Nullable CallMemory memory) {
+        long deadlineNanos =
+                System.nanoTime() + Math.min(timeoutNanos, settings.timeout().toNanos());
+        return new ScanContext(scope.merges(), readIndexes, access, deadlineNanos, wake, memory);
     }
 
-    /// {@return the listener for a `ReadPartition` call}
-    public ServerCall.Listener<ReadPartitionRequest> readPartition(
-            ServerCall<ReadPartitionRequest, EncodedMessage> call,
-            ReadScope scope,
-            long callDeadlineNanos) {
-        return call(
-                call,
-                scope,
-                (request, context) ->
-                        events(() -> context.scope().planner().plan(request), context),
-                callDeadlineNanos);
-    }
-
-    /// {@return the listener for a `ReadAll` call}
-    public ServerCall.Listener<ReadAllRequest> readAll(
-            ServerCall<ReadAllRequest, EncodedMessage> call,
-            ReadScope scope,
-            long callDeadlineNanos) {
-        return call(
-                call,
-                scope,
-                (request, context) ->
-                        events(() -> context.scope().planner().plan(request), context),
-                callDeadlineNanos);
-    }
-
-    /// {@return the listener for a `ReadQuery` call}
-    public ServerCall.Listener<ReadQueryRequest> readQuery(
-            ServerCall<ReadQueryRequest, EncodedMessage> call,
-            ReadScope scope,
-            long callDeadlineNanos) {
-        return call(call, scope, this::queryReading, callDeadlineNanos);
-    }
-
-    /// {@return the listener for a `GetBounds` call}
-    public ServerCall.Listener<GetBoundsRequest> getBounds(
-            ServerCall<GetBoundsRequest, EncodedMessage> call,
-            ReadScope scope,
-            long callDeadlineNanos) {
-        return call(call, scope, this::boundsReading, callDeadlineNanos);
-    }
-
-    /// {@return the listener for a `GetEvent` call}
-    public ServerCall.Listener<GetEventRequest> getEvent(
-            ServerCall<GetEventRequest, EncodedMessage> call,
-            ReadScope scope,
-            long callDeadlineNanos) {
-        return call(call, scope, this::eventReading, callDeadlineNanos);
+    /// {@return the context for a scan of the node itself, which sees all events}
+    public ScanContext contextOfNode(Runnable wake) {
+        return context(scope(), CallAccess.NODE, Long.MAX_VALUE, wake, null);
     }
 
     /// {@return the listener for a `ShortReads` call}
     public ServerCall.Listener<byte[]> shortReads(
-            ServerCall<byte[], EncodedMessage> call, Metadata headers) {
+            ServerCall<byte[], EncodedMessage> call, boolean isLocalOnly) {
         CallAccess access = CallAccess.current();
-        boolean isLocalOnly = headers.containsKey(LOCAL_ONLY);
         return new ShortReadsCall(call, unreadResponses, () -> mode(scope(isLocalOnly), access))
                 .start();
     }
@@ -204,62 +156,19 @@ public final class ReadService {
                 (read, wake) -> reading(read, scope, access, wake));
     }
 
-    private Reading reading(ShortRead read, ReadScope scope, CallAccess access, Runnable wake) {
+    private Reading<?> reading(ShortRead read, ReadScope scope, CallAccess access, Runnable wake) {
         long millis = Integer.toUnsignedLong(read.getTimeoutMillis());
         long nanos = millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
-        ReadContext context =
-                new ReadContext(
-                        scope,
-                        access,
-                        System.nanoTime() + Math.min(nanos, settings.timeout().toNanos()),
-                        wake);
+        ScanContext context = context(scope, access, nanos, wake, null);
         return switch (read.getRequestCase()) {
-            case STREAM -> streamReading(read.getStream(), context);
-            case QUERY -> queryReading(read.getQuery(), context);
-            case EVENT -> eventReading(read.getEvent(), context);
-            case BOUNDS -> boundsReading(read.getBounds(), context);
+            case STREAM -> new EventsReading(ScanRequest.of(read.getStream()), context);
+            case QUERY -> new EventsReading(ScanRequest.of(read.getQuery()), context);
+            case EVENT -> new EventLookupReading(read.getEvent(), context);
+            case BOUNDS -> new BoundsReading(read.getBounds(), context);
             case REQUEST_NOT_SET ->
-                    _ -> {
-                        throw RefusedException.invalid(
-                                "reads.request", "set stream, query, event or bounds");
-                    };
+                    throw RefusedException.invalid(
+                            "reads.request", "set stream, query, event or bounds");
         };
-    }
-
-    private Reading streamReading(ReadStreamRequest request, ReadContext context) {
-        return events(
-                () -> {
-                    context.access().requireStream(request.getStream());
-                    return context.scope().planner().plan(request);
-                },
-                context);
-    }
-
-    private Reading queryReading(ReadQueryRequest request, ReadContext context) {
-        return events(() -> context.scope().planner().plan(request), context);
-    }
-
-    private Reading events(Supplier<ReadPlan> plan, ReadContext context) {
-        return new EventsReading(readIndexes, plan, context);
-    }
-
-    private Reading eventReading(GetEventRequest request, ReadContext context) {
-        return new EventLookupReading(request, readIndexes, context.scope().partitions(), context);
-    }
-
-    private Reading boundsReading(GetBoundsRequest request, ReadContext context) {
-        return new BoundsReading(request, readIndexes, context.scope().partitions(), context);
-    }
-
-    private <Q> ReadCall<Q> call(
-            ServerCall<Q, EncodedMessage> call,
-            ReadScope scope,
-            BiFunction<Q, ReadContext, Reading> readings,
-            long callDeadlineNanos) {
-        long configured = System.nanoTime() + settings.timeout().toNanos();
-        long deadlineNanos = configured - callDeadlineNanos < 0 ? configured : callDeadlineNanos;
-        return new ReadCall<>(
-                call, scope, unreadResponses, settings.pageBytes(), readings, deadlineNanos);
     }
 
     /// {@return a page of the list of streams}

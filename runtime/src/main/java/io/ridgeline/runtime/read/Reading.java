@@ -1,21 +1,33 @@
 package io.ridgeline.runtime.read;
 
-import io.ridgeline.runtime.call.StreamingCall.Step;
+import com.google.protobuf.MessageLite;
 
-/// The work for one read request, in steps. It runs in a [ReadCall] of its own, or beside others in
-/// a [ShortReadsCall].
-interface Reading {
+/// The work for one read or subscription, in steps. It runs in a [ReadTask] of its own, or beside
+/// others in a [ShortReadsCall].
+///
+/// @param <N> its messages besides events
+public interface Reading<N extends MessageLite> {
+    /// The outcome of a step.
+    enum Step {
+        /// There is more work.
+        MORE,
+        /// There is no work until the reading is woken.
+        WAIT,
+        /// The reading is complete.
+        DONE
+    }
+
     /// Reads about a page. Called by one thread at a time. A short read returns [Step#WAIT] only
-    /// before it has written anything.
+    /// before it has delivered anything.
     ///
     /// @throws io.ridgeline.runtime.refusal.RefusedException if the read fails
-    Step step(ReadOutput output);
+    Step step(ReadOutput<? super N> output);
 
     /// {@return the opaque checkpoint after the events so far; empty if the read has none}
     default String checkpoint() {
         return "";
     }
 
-    /// Frees the resources of a `ReadAll` call that has ended.
+    /// Frees its resources, once it has ended for any reason.
     default void release() {}
 }

@@ -4,9 +4,13 @@ import com.google.protobuf.MessageLite;
 import io.ridgeline.api.v1.ShortRead;
 import io.ridgeline.api.v1.ShortReadResult;
 import io.ridgeline.runtime.call.ReadFailures;
-import io.ridgeline.runtime.call.StreamingCall.Step;
+import io.ridgeline.runtime.read.Reading.Step;
 import io.ridgeline.runtime.wire.ProtoOutput;
+import io.ridgeline.runtime.wire.RecordedEventWriter;
+import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.event.Events;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Runs a [Reading] for a `ShortReads` call, and cuts it off once it turns out to be long.
 final class ShortReading {
@@ -18,11 +22,13 @@ final class ShortReading {
 
     private final long id;
     private final int resultField;
-    private final Reading reading;
+    private final Supplier<Reading<?>> create;
+    private @Nullable Reading<?> reading;
 
-    ShortReading(ShortRead request, Reading reading) {
+    /// @param create may throw `RefusedException`
+    ShortReading(ShortRead request, Supplier<Reading<?>> create) {
         this.id = request.getId();
-        this.reading = reading;
+        this.create = create;
         this.resultField =
                 switch (request.getRequestCase()) {
                     case STREAM, QUERY, REQUEST_NOT_SET -> ShortReadResult.EVENTS_FIELD_NUMBER;
@@ -38,9 +44,11 @@ final class ShortReading {
         ShortReadWriter result = new ShortReadWriter(response, id, resultField);
         LimitedOutput output = new LimitedOutput(response, result);
         try {
+            Reading<?> current = reading == null ? create.get() : reading;
+            reading = current;
             Step step = Step.MORE;
             for (int steps = 0; step == Step.MORE && steps < STEPS_MAX && !output.isFull; steps++) {
-                step = reading.step(output);
+                step = current.step(output);
             }
             if (step == Step.WAIT) {
                 result.discard();
@@ -58,7 +66,10 @@ final class ShortReading {
         return true;
     }
 
-    private static final class LimitedOutput implements ReadOutput {
+    private static final class LimitedOutput implements ReadOutput<MessageLite> {
+        /// The field for events in `ReadResponse` and `GetEventResponse`.
+        private static final int EVENTS_FIELD = 1;
+
         private final ProtoOutput response;
         private final ShortReadWriter result;
         private boolean isFull;
@@ -77,20 +88,21 @@ final class ShortReading {
         }
 
         @Override
-        public boolean reserve(Events event) {
-            isFull |= writtenBytes + event.dataLength() + event.metadataLength() > RESULT_BYTES_MAX;
+        public boolean accept(StoredEvent event) {
+            Events content = event.content();
+            isFull |=
+                    writtenBytes + content.dataLength() + content.metadataLength()
+                            > RESULT_BYTES_MAX;
+            if (!isFull) {
+                RecordedEventWriter.write(response, EVENTS_FIELD, event);
+                writtenBytes = result.responseBytes();
+            }
             return !isFull;
         }
 
         @Override
-        public ProtoOutput response() {
-            return response;
-        }
-
-        @Override
-        public boolean onWritten() {
-            writtenBytes = result.responseBytes();
-            return true;
+        public boolean hasOpenPage() {
+            return writtenBytes > 0;
         }
 
         @Override

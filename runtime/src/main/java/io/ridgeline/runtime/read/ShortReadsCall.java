@@ -73,7 +73,7 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
     ///
     /// @param readings creates the reading for a request, with the action that continues it after a
     ///   wait
-    record Mode(Threads threads, BiFunction<ShortRead, Runnable, Reading> readings) {}
+    record Mode(Threads threads, BiFunction<ShortRead, Runnable, Reading<?>> readings) {}
 
     private final ServerCall<byte[], EncodedMessage> call;
     private final Supplier<Mode> modes;
@@ -350,7 +350,7 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
         private boolean isWoken;
 
         Task(ShortRead request, Mode mode) {
-            reading = new ShortReading(request, mode.readings().apply(request, this::wake));
+            reading = new ShortReading(request, () -> mode.readings().apply(request, this::wake));
             bytes = READ_BYTES + request.getSerializedSize();
         }
 

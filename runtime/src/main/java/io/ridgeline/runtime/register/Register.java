@@ -9,6 +9,7 @@ import io.ridgeline.runtime.read.InternalEvent;
 import io.ridgeline.runtime.read.InternalStreamReader;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
 import java.nio.ByteBuffer;
@@ -74,7 +75,8 @@ public record Register(NodeContext context, StreamKey key, String contentType, R
         reader.scan(
                 end - 1,
                 Direction.BACKWARD,
-                (_, _, event) -> {
+                stored -> {
+                    Events event = stored.content();
                     if (!event.type().equals(HiddenEvents.PLACEHOLDER_TYPE)) {
                         boolean hasStamp = event.metadataLength() > 0;
                         found.add(

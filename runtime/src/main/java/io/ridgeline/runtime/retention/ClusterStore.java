@@ -1,7 +1,6 @@
 package io.ridgeline.runtime.retention;
 
 import io.ridgeline.api.v1.Filter;
-import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.Tag;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.Expectation;
@@ -18,12 +17,16 @@ import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.append.AppendRefusals;
 import io.ridgeline.runtime.append.InternalAppend;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.group.GroupService;
 import io.ridgeline.runtime.group.feed.GroupSelection;
+import io.ridgeline.runtime.read.InternalScans;
 import io.ridgeline.runtime.read.InternalStreamReader;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSnapshot;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.wire.StoredEvent;
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Trim;
@@ -38,6 +41,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +61,8 @@ final class ClusterStore implements RetentionStore {
 
     private final NodeContext context;
     private final ReadService reads;
-    private final LocalEvents events;
+    private final InternalScans events;
+    private final GroupService groups;
     private final RuleStore rules;
     private final IntConsumer onTrimmed;
     private long firstCommitMicros = Long.MAX_VALUE;
@@ -69,12 +74,13 @@ final class ClusterStore implements RetentionStore {
     ClusterStore(
             NodeContext context,
             ReadService reads,
-            LocalEvents events,
+            GroupService groups,
             RuleStore rules,
             IntConsumer onTrimmed) {
         this.context = context;
         this.reads = reads;
-        this.events = events;
+        this.events = new InternalScans(reads);
+        this.groups = groups;
         this.rules = rules;
         this.onTrimmed = onTrimmed;
     }
@@ -89,16 +95,14 @@ final class ClusterStore implements RetentionStore {
         return new Inputs(
                 stored.rules().forEngine(),
                 !rules.pauseReasons(stored, all).isEmpty(),
-                GroupHolds.load(events),
+                GroupHolds.load(groups),
                 stream -> new StoredStream(stream, snapshot, selections));
     }
 
     @Override
     public long scan(String prefix, long after, Predicate<Event> reader) {
         return readAfter(
-                LocalEvents.withPrefix(prefix),
-                after,
-                event -> reader.test(eventOf(event, LocalEvents.streamOf(event))));
+                withPrefix(prefix), after, event -> reader.test(eventOf(event, event.stream())));
     }
 
     @Override
@@ -107,17 +111,16 @@ final class ClusterStore implements RetentionStore {
                 METADATA,
                 after,
                 event -> {
-                    String name = NoticeStreams.subjectOf(event.getStream());
+                    String name = NoticeStreams.subjectOf(event.stream().stream());
                     StreamKey subject =
                             new StreamKey(
-                                    LocalEvents.streamOf(event).partitionKey(),
-                                    MetadataStreams.subjectOf(name));
+                                    event.stream().partitionKey(), MetadataStreams.subjectOf(name));
                     return !MetadataStreams.isMetadata(name)
                             || reader.test(eventOf(event, subject));
                 });
     }
 
-    private long readAfter(Filter filter, long after, Predicate<RecordedEvent> reader) {
+    private long readAfter(Filter filter, long after, Predicate<StoredEvent> reader) {
         long end = lastOrdinal == null ? events.lastOrdinal() : lastOrdinal;
         lastOrdinal = end;
         AtomicLong last = new AtomicLong(after);
@@ -128,19 +131,36 @@ final class ClusterStore implements RetentionStore {
                                 after,
                                 () -> false,
                                 event -> {
-                                    last.set(event.getOrdinal());
+                                    last.set(event.ordinal());
                                     return reader.test(event);
                                 });
         return isComplete ? Math.max(end, last.get()) : last.get() - 1;
     }
 
-    Event eventOf(RecordedEvent event, StreamKey stream) {
+    /// Delivers the events with a prefix from the beginning, until the reader declines one or the
+    /// time is over.
+    void scanUntil(String prefix, BooleanSupplier isOver, Predicate<Event> reader) {
+        events.readAfter(
+                withPrefix(prefix),
+                -1,
+                isOver,
+                event -> reader.test(eventOf(event, event.stream())));
+    }
+
+    private static Filter withPrefix(String prefix) {
+        return prefix.isEmpty()
+                ? Filter.getDefaultInstance()
+                : Filter.newBuilder().addStreamPrefixes(prefix).build();
+    }
+
+    private Event eventOf(StoredEvent event, StreamKey stream) {
+        Events content = event.content();
         return new Event(
                 stream,
-                event.getVersion(),
-                event.getOrdinal(),
-                commitMicros(event.getOrdinal()),
-                event.getData().size() + event.getMetadata().size());
+                content.version(),
+                event.ordinal(),
+                commitMicros(event.ordinal()),
+                content.dataLength() + content.metadataLength());
     }
 
     /// An event from before commit times counts from the first one. The time that its writer has
@@ -228,17 +248,13 @@ final class ClusterStore implements RetentionStore {
             log.scan(
                     0,
                     Direction.FORWARD,
-                    (partition, transaction, event) -> {
-                        long ordinal = Ordinals.of(partition.id(), transaction, event.place());
-                        return reader.test(
-                                new Event(
-                                        stream,
-                                        event.version(),
-                                        ordinal,
-                                        commitMicros(ordinal),
-                                        event.dataLength() + event.metadataLength()),
-                                hold -> selectionOf(hold).matches(transaction, event));
-                    });
+                    event ->
+                            reader.test(
+                                    eventOf(event, stream),
+                                    hold ->
+                                            selectionOf(hold)
+                                                    .matches(
+                                                            event.transaction(), event.content())));
         }
 
         private GroupSelection selectionOf(GroupHold hold) {

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.retention;
 import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.engine.retention.MetadataLimits;
 import io.ridgeline.runtime.read.InternalStreamReader;
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.storage.Direction;
@@ -49,7 +50,8 @@ record MetadataHistory(InternalStreamReader reader, long end) {
         reader.scan(
                 version,
                 Direction.BACKWARD,
-                (_, _, event) -> {
+                stored -> {
+                    Events event = stored.content();
                     if (event.version() == version && event.type().equals(MetadataStreams.TYPE)) {
                         found.add(
                                 new Version(

@@ -42,17 +42,15 @@ final class Preview {
     ///
     /// @param like the rule that is set or removed
     /// @param hasEnded tells that no stream has anything to delete from an event on
-    RetentionPreview count(LocalEvents events, RetentionRule like, Predicate<Event> hasEnded) {
-        events.readAfter(
-                LocalEvents.withPrefix(like.getPrefix()),
-                -1,
+    RetentionPreview count(RetentionRule like, Predicate<Event> hasEnded) {
+        store.scanUntil(
+                like.getPrefix(),
                 deadline::isExpired,
-                recorded -> {
-                    Event event = store.eventOf(recorded, LocalEvents.streamOf(recorded));
+                event -> {
                     if (hasEnded.test(event)) {
                         return false;
                     }
-                    if (follows(recorded.getStream(), like)) {
+                    if (follows(event.stream().stream(), like)) {
                         addStream(event);
                     }
                     return !deadline.isExpired();

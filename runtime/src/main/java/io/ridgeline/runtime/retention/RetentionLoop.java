@@ -7,6 +7,7 @@ import io.ridgeline.engine.retention.TrimPlanner.HeldEvent;
 import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.group.GroupService;
 import io.ridgeline.runtime.read.InternalStreamReader;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSnapshot;
@@ -52,7 +53,7 @@ public final class RetentionLoop {
     private final NodeContext context;
     private final ReadService reads;
     private final RidgelineConfig.Retention config;
-    private final LocalEvents events;
+    private final GroupService groups;
     private final RuleStore rules;
     private final AgreedTime time;
     private final LongAdder trims = new LongAdder();
@@ -73,13 +74,13 @@ public final class RetentionLoop {
             NodeContext context,
             ReadService reads,
             RidgelineConfig.Retention config,
-            LocalEvents events,
+            GroupService groups,
             RuleStore rules,
             AgreedTime time) {
         this.context = context;
         this.reads = reads;
         this.config = config;
-        this.events = events;
+        this.groups = groups;
         this.rules = rules;
         this.time = time;
     }
@@ -187,7 +188,7 @@ public final class RetentionLoop {
             saved = rules.withProgress(stored.rules(), snapshot).progress();
             enforcer =
                     new Enforcer(
-                            new ClusterStore(context, reads, events, rules, this::onTrimmed),
+                            new ClusterStore(context, reads, groups, rules, this::onTrimmed),
                             Math.min(TRIMS_IN_FLIGHT_MAX, config.trimsPerSecond()),
                             SCAN_STREAMS_MAX,
                             saved);

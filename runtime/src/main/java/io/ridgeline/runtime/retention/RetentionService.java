@@ -1,7 +1,5 @@
 package io.ridgeline.runtime.retention;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.grpc.Channel;
 import io.grpc.Deadline;
 import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.ListRetentionRulesRequest;
@@ -22,6 +20,8 @@ import io.ridgeline.runtime.call.BlockingCalls;
 import io.ridgeline.runtime.call.CallDeadlines;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.group.GroupService;
+import io.ridgeline.runtime.read.InternalScans;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSnapshot;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -46,30 +46,28 @@ public final class RetentionService {
     private final NodeContext context;
     private final ReadService reads;
     private final AppendService appends;
-    private final LocalEvents events;
+    private final GroupService groups;
     private final RuleStore store;
     private final AgreedTime time;
     private final RetentionLoop loop;
     private final BlockingCalls calls = new BlockingCalls("retention commands", 64);
     private final BlockingCalls metadataCalls = new BlockingCalls("changes of metadata", 64);
 
-    /// @param channel to this node's own API, for the node itself. It is first used once there are
-    ///   rules
     /// @param storage throws [RefusedException] until the node runs
     public RetentionService(
             NodeContext context,
             ReadService reads,
             AppendService appends,
             RidgelineConfig.Retention config,
-            Supplier<Channel> channel,
+            GroupService groups,
             Supplier<EventStorage> storage) {
         this.context = context;
         this.reads = reads;
         this.appends = appends;
-        events = new LocalEvents(channel);
+        this.groups = groups;
         store = new RuleStore(context, reads);
         time = new AgreedTime(context.time().clock(), storage);
-        loop = new RetentionLoop(context, reads, config, events, store, time);
+        loop = new RetentionLoop(context, reads, config, groups, store, time);
     }
 
     /// {@return the work in the background}
@@ -87,11 +85,7 @@ public final class RetentionService {
                     out,
                     new MetadataWriter(context, store, new ReadSnapshot(reads), caller, append)
                             .write(request.getChangesOnly()));
-            try {
-                return AppendResponse.parseFrom(out.toByteArray());
-            } catch (InvalidProtocolBufferException e) {
-                throw new IllegalStateException(e);
-            }
+            return out.toMessage().as(AppendResponse.parser());
         });
     }
 
@@ -129,7 +123,7 @@ public final class RetentionService {
         return calls.run(() -> {
             // Nodes of earlier releases would show the rules to readers, and cannot read in order
             // either.
-            long _ = events.lastOrdinal();
+            long _ = new InternalScans(reads).lastOrdinal();
             return change(
                     rule,
                     rules -> rules.requireRoomFor(rules.with(rule), caller),
@@ -190,12 +184,11 @@ public final class RetentionService {
                             && !after.find(like).filter(RuleSet::overridesMetadata).isPresent();
             result.setPreview(
                     new Preview(
-                                    new ClusterStore(context, reads, events, store, _ -> {}),
+                                    new ClusterStore(context, reads, groups, store, _ -> {}),
                                     after,
                                     now,
                                     previewEnd)
                             .count(
-                                    events,
                                     like,
                                     event ->
                                             !freesMetadata

@@ -3,11 +3,17 @@ package io.ridgeline.runtime.subscribe;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.api.v1.Subscriber;
+import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
+import io.ridgeline.runtime.read.position.StreamVersionLookup;
+import io.ridgeline.runtime.read.scan.ScanLane;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.storage.StorageException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +32,7 @@ public final class SubscriberProgress {
     private final long progressId;
     private final Subscriber identity;
     private final String stream;
-    private final List<SubscribedPartition> partitions;
+    private final List<ScanLane> partitions;
     private final BooleanSupplier isBlocked;
     private volatile Lag lag = new Lag(0, 0, 0);
 
@@ -51,7 +57,7 @@ public final class SubscriberProgress {
     SubscriberProgress(
             SubscribeRequest request,
             CallAccess access,
-            List<SubscribedPartition> partitions,
+            List<ScanLane> partitions,
             BooleanSupplier isBlocked) {
         String name = request.getName();
         if (name.codePointCount(0, name.length()) > NAME_LENGTH_MAX
@@ -107,21 +113,17 @@ public final class SubscriberProgress {
         return progressId;
     }
 
-    void onSent(SubscribedPartition partition) {
-        if (progressId == 0) {
-            partition.onTaken(partition.readSequence());
-        }
-    }
-
     void onReport(Position position) {
         Map<Integer, Long> sequences = new HashMap<>();
         position.getPartitionsList()
                 .forEach(each -> sequences.put(each.getPartition(), each.getSequence()));
-        for (SubscribedPartition each : partitions) {
-            each.onTaken(
-                    isImplied(each.partition(), sequences.keySet())
-                            ? each.partition().published().lastVisibleSequence()
-                            : sequences.getOrDefault(each.partition().id().value(), -1L));
+        for (ScanLane each : partitions) {
+            each.takenSequence()
+                    .accumulateAndGet(
+                            isImplied(each.partition(), sequences.keySet())
+                                    ? each.partition().published().lastVisibleSequence()
+                                    : sequences.getOrDefault(each.partition().id().value(), -1L),
+                            Math::max);
         }
     }
 
@@ -142,9 +144,9 @@ public final class SubscriberProgress {
         long events = 0;
         double seconds = 0;
         long sum = 0;
-        for (SubscribedPartition each : partitions) {
-            sum += each.takenSequence();
-            SubscribedPartition.Backlog backlog = each.backlog(blocked);
+        for (ScanLane each : partitions) {
+            sum += each.takenSequence().get();
+            Backlog backlog = backlogOf(each, blocked);
             if (backlog.events() > 0) {
                 events += backlog.events();
                 seconds =
@@ -162,6 +164,34 @@ public final class SubscriberProgress {
         lag = new Lag(events, seconds, waited >= stalledAfter.toNanos() ? waited / 1e9 : 0);
     }
 
+    /// The events that wait for a subscriber.
+    ///
+    /// @param firstSequence the sequence of the oldest one
+    private record Backlog(long events, long firstSequence) {
+        static final Backlog NONE = new Backlog(0, -1);
+    }
+
+    private static Backlog backlogOf(ScanLane lane, boolean isBlocked) {
+        PartitionView now = lane.partition().published();
+        long taken = lane.takenSequence().get();
+        StreamKey stream = lane.stream();
+        if (stream == null) {
+            return new Backlog(Math.max(0, now.lastVisibleSequence() - taken), taken + 1);
+        } else if (!isBlocked && taken >= lane.lastPageSequence()) {
+            return Backlog.NONE;
+        }
+        StreamVersionLookup versions =
+                new StreamVersionLookup(ConfirmedLog.of(lane.partition(), now), stream);
+        try {
+            long first = Math.max(lane.startVersion(), versions.firstVersionAfter(taken));
+            return new Backlog(
+                    Math.max(0, versions.nextVersion() - first), versions.sequence(first));
+        } catch (RefusedException | StorageException _) {
+            // The subscription runs into the same error, and continues on another node.
+            return Backlog.NONE;
+        }
+    }
+
     /// {@return the message for operators}
     public Subscriber describe(NodeId node, CallAccess viewer) {
         Lag last = lag;
@@ -171,8 +201,8 @@ public final class SubscriberProgress {
                         .setLagEvents(last.events())
                         .setLagSeconds(last.seconds())
                         .setStalledSeconds(last.stalledSeconds());
-        partitions.forEach(
-                each -> message.putPosition(each.partition().id().value(), each.takenSequence()));
+        partitions.forEach(each ->
+                message.putPosition(each.partition().id().value(), each.takenSequence().get()));
         if (!stream.isEmpty() && !viewer.canSee(stream)) {
             message.setSource("stream");
         }

@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.subscribe;
 
-import io.ridgeline.runtime.call.StreamingCall;
+import io.ridgeline.runtime.read.ReadTask;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
@@ -28,8 +28,8 @@ final class SubscriptionNotifier implements Partition.Listener {
 
     private final Partition partition;
     private final Executor executor;
-    private final Set<StreamingCall<?>> partitionCalls = ConcurrentHashMap.newKeySet();
-    private final ConcurrentMap<StreamKey, Set<StreamingCall<?>>> streamCalls =
+    private final Set<ReadTask<?>> partitionCalls = ConcurrentHashMap.newKeySet();
+    private final ConcurrentMap<StreamKey, Set<ReadTask<?>>> streamCalls =
             new ConcurrentHashMap<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
@@ -45,7 +45,7 @@ final class SubscriptionNotifier implements Partition.Listener {
     /// afterwards.
     ///
     /// @param stream null for all events of the partition
-    synchronized void add(@Nullable StreamKey stream, StreamingCall<?> call) {
+    synchronized void add(@Nullable StreamKey stream, ReadTask<?> call) {
         if (stream == null) {
             partitionCalls.add(call);
             return;
@@ -56,14 +56,13 @@ final class SubscriptionNotifier implements Partition.Listener {
         streamCalls.compute(
                 stream,
                 (_, calls) -> {
-                    Set<StreamingCall<?>> all =
-                            calls == null ? ConcurrentHashMap.newKeySet() : calls;
+                    Set<ReadTask<?>> all = calls == null ? ConcurrentHashMap.newKeySet() : calls;
                     all.add(call);
                     return all;
                 });
     }
 
-    void remove(@Nullable StreamKey stream, StreamingCall<?> call) {
+    void remove(@Nullable StreamKey stream, ReadTask<?> call) {
         if (stream == null) {
             partitionCalls.remove(call);
             return;
@@ -86,7 +85,7 @@ final class SubscriptionNotifier implements Partition.Listener {
 
     private synchronized void wakeCalls() {
         scheduled.set(false);
-        partitionCalls.forEach(StreamingCall::wake);
+        partitionCalls.forEach(ReadTask::wake);
         ConfirmedLog log = ConfirmedLog.published(partition);
         long lastIndex = log.lastIndex();
         if (streamCalls.isEmpty()) {
@@ -117,7 +116,7 @@ final class SubscriptionNotifier implements Partition.Listener {
     }
 
     private void wakeAllStreams() {
-        streamCalls.values().forEach(calls -> calls.forEach(StreamingCall::wake));
+        streamCalls.values().forEach(calls -> calls.forEach(ReadTask::wake));
     }
 
     private void wakeStreams(Entry entry) {
@@ -125,9 +124,9 @@ final class SubscriptionNotifier implements Partition.Listener {
             return;
         }
         for (StreamKey stream : entry.transaction().streams()) {
-            Set<StreamingCall<?>> calls = streamCalls.get(stream);
+            Set<ReadTask<?>> calls = streamCalls.get(stream);
             if (calls != null) {
-                calls.forEach(StreamingCall::wake);
+                calls.forEach(ReadTask::wake);
             }
         }
     }

@@ -1,30 +1,40 @@
 package io.ridgeline.runtime.subscribe;
 
+import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.ReportProgressRequest;
 import io.ridgeline.api.v1.ReportProgressResponse;
+import io.ridgeline.api.v1.SubscribeFrame;
+import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.ReadSettings;
+import io.ridgeline.runtime.read.ReadTask;
+import io.ridgeline.runtime.read.Reading;
+import io.ridgeline.runtime.read.scan.ScanContext;
+import io.ridgeline.runtime.read.scan.ScanLane;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.PartitionId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /// The open subscriptions of a node, which it wakes for new events. Thread-safe.
 public final class Subscriptions {
     private final NodeContext context;
     private final Executor executor;
     private final int subscriptionsMax;
-    private final Map<SubscribeCall, SubscriberProgress> subscriptions = new ConcurrentHashMap<>();
+    private final Map<Subscription, SubscriberProgress> subscriptions = new ConcurrentHashMap<>();
     private final Map<Long, SubscriberProgress> byProgressId = new ConcurrentHashMap<>();
     private final Map<PartitionId, SubscriptionNotifier> notifiers = new ConcurrentHashMap<>();
 
-    Subscriptions(NodeContext context, Executor executor, ReadSettings settings) {
+    /// @param executor the threads of reads
+    public Subscriptions(NodeContext context, Executor executor, ReadSettings settings) {
         this.context = context;
         this.executor = executor;
         this.subscriptionsMax = settings.subscriptionsMax();
@@ -34,7 +44,7 @@ public final class Subscriptions {
                 .repeat(
                         interval,
                         interval,
-                        () -> subscriptions.keySet().forEach(SubscribeCall::onCheckpointTimer));
+                        () -> subscriptions.keySet().forEach(Subscription::onCheckpointTimer));
     }
 
     /// Adds a partition, so that subscriptions are notified of its new events. Called before its
@@ -43,6 +53,22 @@ public final class Subscriptions {
         SubscriptionNotifier notifier = new SubscriptionNotifier(partition, executor);
         notifiers.put(partition.id(), notifier);
         partition.addListener(notifier);
+    }
+
+    /// {@return the work of a task that serves a subscription}
+    ///
+    /// @param isBlocked tells whether the connection accepts no more events
+    /// @throws RefusedException if the request is invalid
+    public Reading<SubscribeFrame> subscribe(
+            SubscribeRequest request,
+            ScanContext scan,
+            ReadTask<?> task,
+            BooleanSupplier isBlocked) {
+        return new Subscription(request, scan, this, task, isBlocked);
+    }
+
+    ByteString clusterId() {
+        return Uuids.encode(context.partitions().clusterId());
     }
 
     /// {@return the number of open subscriptions}
@@ -67,7 +93,7 @@ public final class Subscriptions {
     /// Opens a subscription: it is notified of new events from now on.
     ///
     /// @throws RefusedException if too many are open
-    void register(SubscribeCall call, SubscriptionPlan plan, SubscriberProgress progress) {
+    void register(Subscription call, List<ScanLane> lanes, SubscriberProgress progress) {
         if (subscriptions.size() >= subscriptionsMax) {
             throw RefusedException.of(
                     ErrorCode.OVERLOADED,
@@ -80,20 +106,20 @@ public final class Subscriptions {
             byProgressId.putIfAbsent(progress.progressId(), progress);
         }
         if (context.isStopping()) {
-            call.end(Refusal.stopping());
+            call.task().end(Refusal.stopping());
         }
-        plan.partitions().forEach(each -> watch(call, each));
+        lanes.forEach(each -> watch(call.task(), each));
     }
 
     /// Notifies a subscription of the new events of a further partition, until it is closed.
-    void watch(SubscribeCall call, SubscribedPartition partition) {
+    void watch(ReadTask<?> call, ScanLane partition) {
         notifier(partition).add(partition.stream(), call);
     }
 
     /// Closes a subscription, if it was opened.
-    void unregister(SubscribeCall call, SubscriptionPlan plan) {
-        for (SubscribedPartition each : plan.partitions()) {
-            notifier(each).remove(each.stream(), call);
+    void unregister(Subscription call, List<ScanLane> lanes) {
+        for (ScanLane each : lanes) {
+            notifier(each).remove(each.stream(), call.task());
         }
         SubscriberProgress progress = subscriptions.remove(call);
         if (progress != null) {
@@ -101,7 +127,7 @@ public final class Subscriptions {
         }
     }
 
-    private SubscriptionNotifier notifier(SubscribedPartition subscribed) {
+    private SubscriptionNotifier notifier(ScanLane subscribed) {
         PartitionId partition = subscribed.partition().id();
         SubscriptionNotifier notifier = notifiers.get(partition);
         if (notifier == null) {
@@ -112,6 +138,6 @@ public final class Subscriptions {
 
     /// Ends all subscriptions, once the node has begun to stop.
     public void stop() {
-        subscriptions.keySet().forEach(each -> each.end(Refusal.stopping()));
+        subscriptions.keySet().forEach(each -> each.task().end(Refusal.stopping()));
     }
 }

@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.wire;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
@@ -24,6 +26,15 @@ public final class EncodedMessage {
     /// {@return a message with the given bytes, which must not change afterwards}
     public static EncodedMessage of(byte[] bytes) {
         return new EncodedMessage(bytes, 0, bytes.length);
+    }
+
+    /// {@return the message as an object}
+    public <M> M as(Parser<M> parser) {
+        try {
+            return parser.parseFrom(bytes, offset, length);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("this node has written a malformed message", e);
+        }
     }
 
     /// {@return the same message in a buffer of its own}

@@ -20,11 +20,8 @@ import static io.ridgeline.api.v1.RecordedEvent.VERSION_FIELD_NUMBER;
 import static io.ridgeline.api.v1.Tag.KEY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.Tag.VALUE_FIELD_NUMBER;
 
-import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
-import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Tag;
-import io.ridgeline.spi.event.Transaction;
 
 /// Writes `RecordedEvent` messages directly from stored transactions.
 public final class RecordedEventWriter {
@@ -33,19 +30,11 @@ public final class RecordedEventWriter {
 
     private RecordedEventWriter() {}
 
-    /// Writes the current event of an iteration as a nested message.
+    /// Writes an event as a nested message.
     ///
     /// @param field the number of the field in the enclosing message
-    /// @param history the current history of the partition
-    /// @param afterGap whether events before this one were omitted
-    public static void write(
-            ProtoOutput out,
-            int field,
-            PartitionId partition,
-            int history,
-            Transaction transaction,
-            Events event,
-            boolean afterGap) {
+    public static void write(ProtoOutput out, int field, StoredEvent stored) {
+        Events event = stored.content();
         int guess = FIXED_BYTES_GUESS + event.dataLength() + event.metadataLength();
         int begun = out.begin(field, guess);
         out.sizedHeader(ID_FIELD_NUMBER, 2 * Long.BYTES);
@@ -54,7 +43,7 @@ public final class RecordedEventWriter {
         String stream = event.stream();
         out.text(STREAM_FIELD_NUMBER, stream);
         out.number(VERSION_FIELD_NUMBER, event.version());
-        out.unsigned(PARTITION_FIELD_NUMBER, partition.value());
+        out.unsigned(PARTITION_FIELD_NUMBER, stored.partition().value());
         out.number(SEQUENCE_FIELD_NUMBER, event.sequence());
         out.text(TYPE_FIELD_NUMBER, event.type());
         out.text(CONTENT_TYPE_FIELD_NUMBER, event.contentType());
@@ -77,17 +66,14 @@ public final class RecordedEventWriter {
         }
         out.number(CREATED_MICROS_FIELD_NUMBER, event.createdMicros());
         out.unsigned(SCHEMA_ID_FIELD_NUMBER, event.schemaId());
-        String key = transaction.partitionKey();
+        String key = stored.transaction().partitionKey();
         if (!key.equals(stream)) {
             out.text(PARTITION_KEY_FIELD_NUMBER, key);
         }
-        out.unsigned(HISTORY_FIELD_NUMBER, history);
-        out.flag(AFTER_GAP_FIELD_NUMBER, afterGap);
-        long ordinal = Ordinals.of(partition, transaction, event.place());
-        out.highNumber(ORDINAL_FIELD_NUMBER, ordinal);
-        out.highNumber(
-                COMMIT_MICROS_FIELD_NUMBER,
-                transaction.commitTime() == 0 ? 0 : Ordinals.toMicros(ordinal));
+        out.unsigned(HISTORY_FIELD_NUMBER, stored.history());
+        out.flag(AFTER_GAP_FIELD_NUMBER, stored.isAfterGap());
+        out.highNumber(ORDINAL_FIELD_NUMBER, stored.ordinal());
+        out.highNumber(COMMIT_MICROS_FIELD_NUMBER, stored.commitMicros());
         out.end(begun, guess);
     }
 

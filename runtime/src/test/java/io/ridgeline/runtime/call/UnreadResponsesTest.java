@@ -2,7 +2,6 @@ package io.ridgeline.runtime.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Context;
 import io.ridgeline.runtime.memory.MemoryShare;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,9 +42,8 @@ class UnreadResponsesTest {
     }
 
     @Test
-    void responsesOnTheHeapFillTheShareSooner() throws Exception {
-        UnreadResponse local =
-                UnreadResponses.onHeap(Context.ROOT).call(() -> all.forCurrentCall(() -> {}));
+    void responsesOnTheHeapFillTheShareSooner() {
+        UnreadResponse local = all.open(() -> {}, () -> {}, true);
         local.onUnread(10);
         assertThat(call("first").maySend()).isTrue();
 

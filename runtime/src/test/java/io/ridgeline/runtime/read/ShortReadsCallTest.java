@@ -11,14 +11,14 @@ import io.ridgeline.api.v1.ShortRead;
 import io.ridgeline.api.v1.ShortReadResult;
 import io.ridgeline.api.v1.ShortReadsRequest;
 import io.ridgeline.api.v1.ShortReadsResponse;
-import io.ridgeline.runtime.call.StreamingCall.Step;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.read.Reading.Step;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.EncodedMessage;
-import io.ridgeline.runtime.wire.RecordedEventWriter;
 import io.ridgeline.runtime.wire.RecordingServerCall;
+import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.NewEvent;
@@ -84,7 +84,7 @@ class ShortReadsCallTest {
     private final ShortReadsCall reads =
             new ShortReadsCall(call, unreadResponses, () -> mode).start();
 
-    private Reading reading(ShortRead read, Runnable wake) {
+    private Reading<ReadResponse> reading(ShortRead read, Runnable wake) {
         Deque<String> steps =
                 new ArrayDeque<>(List.of(read.getStream().getStream().split(" ", -1)));
         return output -> {
@@ -110,7 +110,7 @@ class ShortReadsCallTest {
         };
     }
 
-    private static void write(ReadOutput output, int dataBytes) {
+    private static void write(ReadOutput<?> output, int dataBytes) {
         Transaction transaction =
                 Transaction.of(
                         "s",
@@ -126,11 +126,7 @@ class ShortReadsCallTest {
                                         ByteBuffer.allocate(0),
                                         ByteBuffer.allocate(dataBytes))));
         Events event = transaction.firstEvent();
-        if (output.reserve(event)) {
-            RecordedEventWriter.write(
-                    output.response(), 1, new PartitionId(0), 0, transaction, event, false);
-            output.onWritten();
-        }
+        output.accept(new StoredEvent(new PartitionId(0), 0, transaction, event, false));
     }
 
     private void send(String... scripts) {

@@ -34,12 +34,11 @@ public final class AppendRoutes {
 
     private final EventBodies bodies;
     private final Places places;
-    private final AppendBatcher batcher;
 
     /// @param config has the limits of the store, from which those of bodies follow
     public AppendRoutes(RidgelineConfig config, Places places) {
         bodies = new EventBodies(AppendLimits.of(config));
-        batcher = new AppendBatcher(config.limits().callAppends());
+
         this.places = places;
     }
 
@@ -178,7 +177,7 @@ public final class AppendRoutes {
     }
 
     private Transaction onStream(Exchange exchange, StreamAddress target) {
-        Transaction transaction = new Transaction(exchange, batcher);
+        Transaction transaction = new Transaction(exchange);
         Conditions.addOfStream(exchange, target, transaction);
         return transaction;
     }
@@ -189,7 +188,7 @@ public final class AppendRoutes {
                     "If-Match",
                     "only a URL with a stream has a version; use the conditions of /v1/transactions");
         }
-        return new Transaction(exchange, batcher);
+        return new Transaction(exchange);
     }
 
     private static Reply tagged(Exchange exchange, Transaction.Result result) {

@@ -5,12 +5,11 @@ import io.ridgeline.admin.input.EventHasher;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.NewEvent;
-import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.Problem;
+import io.ridgeline.spi.event.Events;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.security.MessageDigest;
@@ -67,16 +66,17 @@ final class ResentCloudEvents {
             return;
         }
         Lookup lookup = lookups.get(place);
-        exchange.call(
-                        EventStoreGrpc.getGetEventMethod(),
-                        GetEventRequest.newBuilder()
-                                .setId(lookup.event().getId())
-                                .setPartitionKey(lookup.partitionKey())
-                                .setConsistency(Consistency.LINEARIZABLE)
-                                .build())
+        GetEventRequest request =
+                GetEventRequest.newBuilder()
+                        .setId(lookup.event().getId())
+                        .setPartitionKey(lookup.partitionKey())
+                        .setConsistency(Consistency.LINEARIZABLE)
+                        .build();
+        exchange.ask(store ->
+                        store.event(request, stored -> adopt(stored.content(), lookup.event())))
                 .onComplete(
-                        response -> {
-                            if (adopt(response.getEvent(), lookup.event())) {
+                        isSame -> {
+                            if (isSame) {
                                 lookUpFrom(place + 1, conflict, found);
                             } else {
                                 found.fail(conflict);
@@ -92,13 +92,14 @@ final class ResentCloudEvents {
     }
 
     /// {@return whether they are the same event} If so, the sent one gets the stored content.
-    private boolean adopt(RecordedEvent stored, NewEvent.Builder sent) {
-        foundBytes += stored.getData().size() + stored.getMetadata().size();
-        if (foundBytes > bytesMax || !digest(stored.getData()).equals(sent.getData())) {
+    private boolean adopt(Events stored, NewEvent.Builder sent) {
+        foundBytes += stored.dataLength() + stored.metadataLength();
+        ByteString data = ByteString.copyFrom(stored.data());
+        if (foundBytes > bytesMax || !digest(data).equals(sent.getData())) {
             return false;
         }
         // The store compares the stream and the type.
-        sent.setData(stored.getData()).setMetadata(stored.getMetadata());
+        sent.setData(data).setMetadata(ByteString.copyFrom(stored.metadata()));
         return true;
     }
 

@@ -8,11 +8,9 @@ import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.api.v1.PartitionPosition;
-import io.ridgeline.api.v1.RetentionGrpc;
 import io.ridgeline.api.v1.SetStreamMetadataRequest;
 import io.ridgeline.api.v1.Tag;
 import io.ridgeline.client.EventData;
@@ -37,7 +35,7 @@ import java.util.function.Supplier;
 final class Transaction {
 
     private final Exchange exchange;
-    private final AppendBatcher batcher;
+
     private final RequestIds ids;
     private final Map<String, AppendRequest.Builder> parts = new LinkedHashMap<>();
     private final List<UUID> eventIds = new ArrayList<>();
@@ -84,9 +82,9 @@ final class Transaction {
         }
     }
 
-    Transaction(Exchange exchange, AppendBatcher batcher) {
+    Transaction(Exchange exchange) {
         this.exchange = exchange;
-        this.batcher = batcher;
+
         ids = new RequestIds(exchange);
     }
 
@@ -136,15 +134,15 @@ final class Transaction {
 
     /// Sends the transaction to the store.
     Future<Result> commit() {
-        return send(request -> batcher.send(exchange, request));
+        return send(request -> exchange.ask(store -> store.append(request)));
     }
 
     /// Sends metadata to the store, which puts its limits into force.
     Future<Result> commitEnforced() {
         return send(request ->
-                exchange.call(
-                        RetentionGrpc.getSetStreamMetadataMethod(),
-                        SetStreamMetadataRequest.newBuilder().setAppend(request).build()));
+                exchange.ask(store ->
+                        store.setMetadata(
+                                SetStreamMetadataRequest.newBuilder().setAppend(request).build())));
     }
 
     /// @param send takes a transaction with one partition key
@@ -192,9 +190,11 @@ final class Transaction {
             List<AppendRequest> requests, Function<AppendRequest, Future<AppendResponse>> send) {
         return requests.size() == 1
                 ? send.apply(traced(requests.getFirst())).map(List::of)
-                : exchange.call(
-                                EventStoreGrpc.getAppendAcrossMethod(),
-                                AppendAcrossRequest.newBuilder().addAllParts(requests).build())
+                : exchange.ask(store ->
+                                store.appendAcross(
+                                        AppendAcrossRequest.newBuilder()
+                                                .addAllParts(requests)
+                                                .build()))
                         .map(AppendAcrossResponse::getPartsList);
     }
 
@@ -223,7 +223,7 @@ final class Transaction {
                         .setPartitionKey(partitionKey)
                         .setConsistency(Consistency.LINEARIZABLE)
                         .build();
-        return exchange.call(EventStoreGrpc.getGetEventMethod(), next)
+        return exchange.ask(store -> store.event(next, _ -> true))
                 .transform(found -> {
                     Problem problem =
                             found.succeeded() ? RequestIds.reused() : Problem.of(found.cause());

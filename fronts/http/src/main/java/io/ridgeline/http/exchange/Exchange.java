@@ -2,11 +2,14 @@ package io.ridgeline.http.exchange;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
 import io.ridgeline.runtime.access.Caller;
+import io.ridgeline.runtime.call.UnaryResponses;
+import io.ridgeline.runtime.read.EventReceiver;
+import io.ridgeline.runtime.read.ReadTask;
+import io.ridgeline.runtime.store.Store;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -17,23 +20,34 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/// A request of a known user, with its way to the gRPC API. Confined to the event loop of the
-/// request, on which its futures complete.
+/// A request of a known user, with its way to the store. Confined to the event loop of the request,
+/// on which its futures complete.
 public final class Exchange {
     /// The user of a request.
     ///
-    /// @param api makes calls with the rights of that user
-    public record Login(String user, Caller caller, Channel api) {}
+    /// @param store appends and reads with the rights of that user
+    /// @param commands opens the gRPC API for everything else, with the same rights
+    public record Login(Caller caller, Store store, Supplier<Channel> commands) {
+        /// {@return the name of the user}
+        public String user() {
+            return store.user();
+        }
+
+        /// {@return a channel for commands}
+        public Channel api() {
+            return commands.get();
+        }
+    }
 
     /// The means to receive bodies, which all requests share.
     ///
     /// @param parsers the thread that parses large bodies
     public record Bodies(TransferLimiter limiter, WorkerExecutor parsers) {}
-
-    /// A read of one event may send responses without events first.
-    private static final int RESPONSES_MAX = 1 << 16;
 
     private final RoutingContext routing;
     private final Context context;
@@ -140,54 +154,43 @@ public final class Exchange {
         context.runOnContext(_ -> task.run());
     }
 
-    /// {@return the result of a call that has one response}
+    /// {@return the result of a request to the store}
+    public <R> Future<R> ask(Function<Store, CompletableFuture<R>> request) {
+        return Future.fromCompletionStage(request.apply(login.store()), context)
+                .recover(failure ->
+                        Future.failedFuture(new Problem(UnaryResponses.refusal(failure))));
+    }
+
+    /// {@return the result of a command of the gRPC API}
     public <Q, R> Future<R> call(MethodDescriptor<Q, R> method, Q request) {
         Promise<R> result = Promise.promise();
-        start(
-                login.api().newCall(method, CallOptions.DEFAULT),
+        ClientCalls.asyncUnaryCall(
+                login.api().newCall(method, CallOptions.DEFAULT.withExecutor(this::execute)),
                 request,
-                new ClientCall.Listener<>() {
-                    private @Nullable R response;
-
+                new StreamObserver<>() {
                     @Override
-                    public void onMessage(R message) {
-                        response = message;
+                    public void onNext(R response) {
+                        result.complete(response);
                     }
 
                     @Override
-                    public void onClose(Status status, Metadata trailers) {
-                        R last = response;
-                        execute(() -> {
-                            if (status.isOk()) {
-                                result.complete(last);
-                            } else {
-                                result.fail(Problem.of(status.asRuntimeException(trailers)));
-                            }
-                        });
+                    public void onError(Throwable failure) {
+                        result.tryFail(Problem.of(failure));
                     }
-                },
-                RESPONSES_MAX);
+
+                    @Override
+                    public void onCompleted() {}
+                });
         return result.future();
     }
 
-    /// Sends the responses of a call as the body, as fast as the client takes them.
+    /// Sends a read or subscription as the body, as fast as the client takes it.
     ///
-    /// @return completes when the body has ended; fails if the call does
-    public <Q, R> Future<Void> stream(
-            MethodDescriptor<Q, R> method, Q request, StreamedResponse.Format<R> format) {
-        ClientCall<Q, R> call =
-                login.api().newCall(method, CallOptions.DEFAULT.withExecutor(this::execute));
-        StreamedResponse<R> body = new StreamedResponse<>(call, reply, format);
-        start(call, request, body, 1);
-        onEnd(body::cancel);
-        return body.done();
-    }
-
-    private static <Q, R> void start(
-            ClientCall<Q, R> call, Q request, ClientCall.Listener<R> listener, int responses) {
-        call.start(listener, new Metadata());
-        call.request(responses);
-        call.sendMessage(request);
-        call.halfClose();
+    /// @return completes when the body has ended; fails if the read does
+    public <N> Future<Void> stream(
+            StreamedResponse.Format<N> format,
+            BiFunction<Store, EventReceiver<N>, ReadTask<?>> read) {
+        return new StreamedResponse<>(this, format)
+                .start(receiver -> read.apply(login.store(), receiver));
     }
 }

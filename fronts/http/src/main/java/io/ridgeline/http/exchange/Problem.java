@@ -5,6 +5,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
 import org.jboss.logging.Logger;
 
 /// A failed request, in the form of RFC 9457 with the error code of the gRPC API.
@@ -37,7 +38,7 @@ public final class Problem extends RuntimeException {
     public static Problem of(Throwable failure) {
         return switch (failure) {
             case Problem problem -> problem;
-            case StatusRuntimeException _ -> new Problem(Refusal.from(failure));
+            case StatusRuntimeException _, RefusedException _ -> new Problem(Refusal.from(failure));
             default -> {
                 LOG.error("internal error in the HTTP API", failure);
                 yield new Problem(

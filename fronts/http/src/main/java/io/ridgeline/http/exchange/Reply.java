@@ -189,10 +189,6 @@ public final class Reply {
         }
     }
 
-    boolean hasBegun() {
-        return response.headWritten();
-    }
-
     private boolean isOpen() {
         return !isOver && !response.closed();
     }

@@ -1,28 +1,41 @@
 package io.ridgeline.http.exchange;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
-import io.grpc.Status;
 import io.ridgeline.admin.json.JsonText;
+import io.ridgeline.runtime.read.EventReceiver;
+import io.ridgeline.runtime.read.ReadTask;
 import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.wire.StoredEvent;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/// Turns the responses of a call into a body. It asks for the next one only when the socket has
-/// taken the last, so a slow client slows down its call, and nothing else.
-public final class StreamedResponse<R> extends ClientCall.Listener<R> {
+/// Turns a read or subscription into a body. The node's threads for reads write the text, and go on
+/// only when the socket has taken it, so a slow client slows down its read, and nothing else.
+///
+/// @param <N> the messages besides events
+public final class StreamedResponse<N> implements EventReceiver<N> {
     /// A read is held back up to this size, so that an early error still has its own status.
     private static final int HELD_BYTES_MAX = 16 << 10;
 
     /// The text of a body. Each part ends with a line break.
-    public interface Format<R> {
-        /// Writes a response of the call.
-        void write(R response, JsonGenerator out) throws IOException;
+    public interface Format<N> {
+        /// Writes an event.
+        void writeEvent(StoredEvent event, JsonGenerator out) throws IOException;
+
+        /// Ends the events of a page.
+        ///
+        /// @param checkpoint the opaque checkpoint after them; may be empty
+        void endPage(String checkpoint, JsonGenerator out) throws IOException;
+
+        /// Writes a message between pages.
+        void writeNotice(N notice, JsonGenerator out) throws IOException;
 
         /// Writes the end of the body.
         void finish(JsonGenerator out) throws IOException;
@@ -40,88 +53,157 @@ public final class StreamedResponse<R> extends ClientCall.Listener<R> {
         /// {@return a text as UTF-8}
         static byte[] bytes(Text text) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            try (JsonGenerator out = JsonText.FACTORY.createGenerator(bytes)) {
-                out.setRootValueSeparator(null);
+            try (JsonGenerator out = generator(bytes)) {
                 text.write(out);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
             return bytes.toByteArray();
         }
+
+        private static JsonGenerator generator(ByteArrayOutputStream bytes) throws IOException {
+            return JsonText.FACTORY.createGenerator(bytes).setRootValueSeparator(null);
+        }
     }
 
-    private final ClientCall<?, R> call;
-    private final Reply reply;
-    private final Format<R> format;
+    private final Exchange exchange;
+    private final Format<N> format;
     private final Promise<Void> done = Promise.promise();
-    private byte[] held = {};
 
-    StreamedResponse(ClientCall<?, R> call, Reply reply, Format<R> format) {
-        this.call = call;
-        this.reply = reply;
+    /// The number of parts that the socket has not taken.
+    private final AtomicInteger unwritten = new AtomicInteger();
+
+    /// Confined to the event loop.
+    private @Nullable ReadTask<?> task;
+
+    // Used by the thread that runs a step of the task.
+    private ByteArrayOutputStream text = new ByteArrayOutputStream();
+    private @Nullable JsonGenerator page;
+    private int heldBytes;
+
+    StreamedResponse(Exchange exchange, Format<N> format) {
+        this.exchange = exchange;
         this.format = format;
     }
 
-    Future<Void> done() {
+    /// {@return a future that completes when the body has ended, and fails if the read does}
+    Future<Void> start(Function<EventReceiver<N>, ReadTask<?>> read) {
+        task = read.apply(this);
+        exchange.onEnd(this::cancel);
         return done.future();
     }
 
-    void cancel() {
-        if (done.tryComplete()) {
-            call.cancel("the HTTP client has gone", null);
-        }
+    private void cancel() {
+        done.tryComplete();
+        Objects.requireNonNull(task).close();
     }
 
     @Override
-    public void onMessage(R response) {
-        if (done.future().isComplete()) {
+    public boolean isReady() {
+        return unwritten.get() == 0;
+    }
+
+    @Override
+    public int onEvent(StoredEvent event) {
+        return write(out -> format.writeEvent(event, out));
+    }
+
+    @Override
+    public int onPage(String checkpoint) {
+        int bytes = write(out -> format.endPage(checkpoint, out));
+        sendPart();
+        return bytes;
+    }
+
+    @Override
+    public void onNotice(N notice) {
+        write(out -> format.writeNotice(notice, out));
+        sendPart();
+    }
+
+    @Override
+    public void onEnd(@Nullable Refusal failure) {
+        if (failure != null) {
+            whileOpen(() -> done.fail(new Problem(failure)));
             return;
-        } else if (reply.isBodiless()) {
-            // The status is known, and the rest of the call could be endless.
+        }
+        write(format::finish);
+        endText();
+        byte[] last = take();
+        whileOpen(() -> {
+            done.complete();
+            exchange.reply().end(last);
+        });
+    }
+
+    @Override
+    public void reset() {
+        exchange.execute(() -> {
             cancel();
-            reply.send(200);
-            return;
-        }
+            exchange.reply().abort();
+        });
+    }
+
+    /// {@return the size of the current page}
+    private int write(Text more) {
         try {
-            byte[] part = afterHeld(out -> format.write(response, out));
-            if (part.length == 0 || (!format.isLive() && part.length < HELD_BYTES_MAX)) {
-                held = part;
-                call.request(1);
-            } else {
-                reply.write(part).onComplete(_ -> call.request(1), _ -> cancel());
+            if (page == null) {
+                page = Text.generator(text);
             }
-        } catch (RuntimeException e) {
-            done.tryFail(e);
-            call.cancel("internal error in the HTTP API", e);
+            more.write(page);
+            return text.size() + page.getOutputBuffered() - heldBytes;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    @Override
-    public void onClose(Status status, Metadata trailers) {
-        if (done.future().isComplete()) {
-            return;
-        } else if (status.isOk()) {
-            done.complete();
-            reply.end(afterHeld(format::finish));
-            return;
+    /// Gives the buffers of the generator back, so that an idle subscription holds none.
+    private void endText() {
+        try {
+            Objects.requireNonNull(page).close();
+            page = null;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        RuntimeException failure = status.asRuntimeException(trailers);
-        if (Refusal.isRefusal(failure) || !reply.hasBegun()) {
-            done.fail(failure);
+    }
+
+    private byte[] take() {
+        byte[] part = text.toByteArray();
+        text = new ByteArrayOutputStream();
+        heldBytes = 0;
+        return part;
+    }
+
+    private void sendPart() {
+        endText();
+        Reply reply = exchange.reply();
+        if (reply.isBodiless()) {
+            // The status is known, and the rest of the read could be endless.
+            unwritten.incrementAndGet();
+            whileOpen(() -> {
+                cancel();
+                reply.send(200);
+            });
+        } else if (text.size() == 0 || (!format.isLive() && text.size() < HELD_BYTES_MAX)) {
+            heldBytes = text.size();
         } else {
-            // The node has reset the call, and needs its memory.
-            done.complete();
-            reply.abort();
+            byte[] part = take();
+            unwritten.incrementAndGet();
+            whileOpen(() -> reply.write(part).onComplete(_ -> onWritten(), _ -> cancel()));
         }
     }
 
-    private byte[] afterHeld(Text text) {
-        byte[] more = Text.bytes(text);
-        if (held.length == 0) {
-            return more;
+    private void onWritten() {
+        if (unwritten.decrementAndGet() == 0) {
+            Objects.requireNonNull(task).wake();
         }
-        byte[] all = ByteBuffer.allocate(held.length + more.length).put(held).put(more).array();
-        held = new byte[0];
-        return all;
+    }
+
+    private void whileOpen(Runnable action) {
+        exchange.execute(() -> {
+            if (!done.future().isComplete()) {
+                action.run();
+            }
+        });
     }
 }

@@ -1,12 +1,11 @@
 package io.ridgeline.http.read;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.ridgeline.admin.json.EventJson;
 import io.ridgeline.api.v1.ReadResponse;
-import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.http.exchange.MediaTypes;
 import io.ridgeline.http.exchange.StreamedResponse;
 import io.ridgeline.http.selection.Places;
+import io.ridgeline.runtime.wire.StoredEvent;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,11 +16,11 @@ import java.util.function.Predicate;
 final class EventList implements StreamedResponse.Format<ReadResponse> {
     private final String mediaType;
     private final Places places;
-    private final Predicate<RecordedEvent> isWanted;
+    private final Predicate<StoredEvent> isWanted;
     private final Map<String, String> end = new LinkedHashMap<>();
     private boolean hasEvents;
 
-    EventList(String mediaType, Places places, Predicate<RecordedEvent> isWanted) {
+    EventList(String mediaType, Places places, Predicate<StoredEvent> isWanted) {
         this.mediaType = mediaType;
         this.places = places;
         this.isWanted = isWanted;
@@ -33,25 +32,32 @@ final class EventList implements StreamedResponse.Format<ReadResponse> {
     }
 
     @Override
-    public void write(ReadResponse response, JsonGenerator out) throws IOException {
-        for (RecordedEvent event : response.getEventsList()) {
-            if (!isWanted.test(event)) {
-                continue;
-            }
-            if (!isLines()) {
-                out.writeRaw(hasEvents ? "," : opening());
-            }
-            hasEvents = true;
-            if (mediaType.equals(MediaTypes.CLOUD_EVENTS)) {
-                CloudEventJson.write(EventJson.of(event), out);
-            } else {
-                EventJson.of(event).write(out);
-            }
-            out.writeRaw('\n');
+    public void writeEvent(StoredEvent event, JsonGenerator out) throws IOException {
+        if (!isWanted.test(event)) {
+            return;
         }
-        if (!response.getOpaqueCheckpoint().isEmpty()) {
-            end.put("checkpoint", response.getOpaqueCheckpoint());
+        if (!isLines()) {
+            out.writeRaw(hasEvents ? "," : opening());
         }
+        hasEvents = true;
+        if (mediaType.equals(MediaTypes.CLOUD_EVENTS)) {
+            CloudEventJson.write(StoredEventJson.of(event), out);
+        } else {
+            StoredEventJson.of(event).write(out);
+        }
+        out.writeRaw('\n');
+    }
+
+    @Override
+    public void endPage(String checkpoint, JsonGenerator out) {
+        if (!checkpoint.isEmpty()) {
+            end.put("checkpoint", checkpoint);
+        }
+    }
+
+    @Override
+    public void writeNotice(ReadResponse response, JsonGenerator out) {
+        endPage(response.getOpaqueCheckpoint(), out);
         if (response.hasPosition()) {
             end.put("position", places.text(List.of(response.getPosition())));
         }

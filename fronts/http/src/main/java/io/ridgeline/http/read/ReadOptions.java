@@ -1,12 +1,8 @@
 package io.ridgeline.http.read;
 
-import io.grpc.MethodDescriptor;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.Direction;
-import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.Filter;
-import io.ridgeline.api.v1.ReadResponse;
-import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.MediaTypes;
@@ -14,6 +10,8 @@ import io.ridgeline.http.exchange.Parameters;
 import io.ridgeline.http.exchange.Problem;
 import io.ridgeline.http.selection.Filters;
 import io.ridgeline.http.selection.Places;
+import io.ridgeline.runtime.read.scan.ScanRequest;
+import io.ridgeline.runtime.wire.StoredEvent;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
@@ -103,18 +101,17 @@ final class ReadOptions {
         return parameters.text("from").equals(Optional.of("end"));
     }
 
-    <Q> Future<?> read(
-            MethodDescriptor<Q, ReadResponse> method,
-            Q request,
-            Predicate<RecordedEvent> isWanted) {
-        return exchange.stream(method, request, new EventList(mediaType, places, isWanted));
+    Future<?> read(ScanRequest request, Predicate<StoredEvent> isWanted) {
+        return exchange.stream(
+                new EventList(mediaType, places, isWanted),
+                (store, body) -> store.read(request, body));
     }
 
-    Future<?> subscribe(SubscribeRequest.Builder request, Predicate<RecordedEvent> isWanted) {
+    Future<?> subscribe(SubscribeRequest.Builder request, Predicate<StoredEvent> isWanted) {
         parameters.text("name").ifPresent(request::setName);
+        request.setFilter(filter).setHeartbeats(true);
         return exchange.stream(
-                EventStoreGrpc.getSubscribeMethod(),
-                request.setFilter(filter).setHeartbeats(true).build(),
-                new ServerSentEvents(places, isWanted));
+                new ServerSentEvents(places, isWanted),
+                (store, body) -> store.subscribe(request.build(), body));
     }
 }

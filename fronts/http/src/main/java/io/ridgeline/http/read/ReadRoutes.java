@@ -3,7 +3,6 @@ package io.ridgeline.http.read;
 import io.ridgeline.admin.input.Uuids;
 import io.ridgeline.admin.json.EventJson;
 import io.ridgeline.api.v1.Consistency;
-import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.Position;
@@ -18,6 +17,7 @@ import io.ridgeline.http.exchange.Route;
 import io.ridgeline.http.exchange.StreamedResponse;
 import io.ridgeline.http.selection.Filters;
 import io.ridgeline.http.selection.Places;
+import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
@@ -104,7 +104,7 @@ public final class ReadRoutes {
                         .setConsistency(ReadOptions.consistency(exchange));
         after.ifPresent(request::setAfter);
         options.limit().ifPresent(request::setLimit);
-        return options.read(EventStoreGrpc.getReadQueryMethod(), request.build(), _ -> true);
+        return options.read(ScanRequest.of(request.build()), _ -> true);
     }
 
     private Future<?> all(Exchange exchange) {
@@ -135,7 +135,7 @@ public final class ReadRoutes {
                         .setDirection(options.direction());
         start.ifPresent(request::setStart);
         options.limit().ifPresent(request::setLimit);
-        return options.read(EventStoreGrpc.getReadAllMethod(), request.build(), _ -> true);
+        return options.read(ScanRequest.of(request.build()), _ -> true);
     }
 
     private static Future<?> event(Exchange exchange) {
@@ -153,17 +153,19 @@ public final class ReadRoutes {
                         .setPartitionKey(exchange.parameters().text("partitionKey").orElse(""))
                         .setConsistency(ReadOptions.consistency(exchange))
                         .build();
-        return exchange.call(EventStoreGrpc.getGetEventMethod(), request)
-                .map(response ->
-                        StreamedResponse.Text.bytes(out -> {
-                            EventJson event = EventJson.of(response.getEvent());
-                            if (mediaType.equals(MediaTypes.JSON)) {
-                                event.write(out);
-                            } else {
-                                CloudEventJson.write(event, out);
-                            }
-                            out.writeRaw('\n');
-                        }))
+        return exchange.ask(store ->
+                        store.event(
+                                request,
+                                stored ->
+                                        StreamedResponse.Text.bytes(out -> {
+                                            EventJson event = StoredEventJson.of(stored);
+                                            if (mediaType.equals(MediaTypes.JSON)) {
+                                                event.write(out);
+                                            } else {
+                                                CloudEventJson.write(event, out);
+                                            }
+                                            out.writeRaw('\n');
+                                        })))
                 .onSuccess(body -> exchange.reply().type(mediaType).send(200, body));
     }
 }

@@ -1,18 +1,19 @@
 package io.ridgeline.http.read;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.ridgeline.admin.json.EventJson;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.Position;
-import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.http.exchange.Reply;
 import io.ridgeline.http.exchange.StreamedResponse;
 import io.ridgeline.http.selection.Places;
+import io.ridgeline.runtime.wire.StoredEvent;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The body of a subscription. The id of each message is the place after it, so a client that
 /// reconnects with `Last-Event-ID` gets no event twice, and misses none.
@@ -21,13 +22,23 @@ import java.util.function.Predicate;
 /// only from those.
 final class ServerSentEvents implements StreamedResponse.Format<SubscribeFrame> {
     private final Places places;
-    private final Predicate<RecordedEvent> isWanted;
+    private final Predicate<StoredEvent> isWanted;
     private boolean hasBegun;
 
     /// The place after the last frame.
     private String lastId = "";
 
-    ServerSentEvents(Places places, Predicate<RecordedEvent> isWanted) {
+    /// Whether the places are checkpoints. Such a subscription begins with a notice.
+    private boolean isOrdered;
+
+    /// The latest event of an ordered subscription, which gets the checkpoint as its id if the page
+    /// ends with it.
+    private @Nullable Message pending;
+
+    private record Message(String id, String json) {}
+
+    /// @param isWanted applies only to a stream or key
+    ServerSentEvents(Places places, Predicate<StoredEvent> isWanted) {
         this.places = places;
         this.isWanted = isWanted;
     }
@@ -38,15 +49,12 @@ final class ServerSentEvents implements StreamedResponse.Format<SubscribeFrame> 
     }
 
     @Override
-    public void write(SubscribeFrame frame, JsonGenerator out) throws IOException {
-        if (!hasBegun) {
-            hasBegun = true;
-            out.writeRaw(Reply.RECONNECT);
-        }
+    public void writeNotice(SubscribeFrame frame, JsonGenerator out) throws IOException {
+        isOrdered = !frame.getOpaqueCheckpoint().isEmpty();
+        beginOnce(out);
         switch (frame.getFrameCase()) {
-            case EVENTS -> writeEvents(frame, out);
             case CAUGHT_UP ->
-                    writeNotice(
+                    writeMessage(
                             "caught-up",
                             idOf(frame, frame.getCaughtUp().getPosition()),
                             new JsonFields(),
@@ -59,42 +67,64 @@ final class ServerSentEvents implements StreamedResponse.Format<SubscribeFrame> 
                     // vanished.
                     out.writeRaw(":\n\n");
                 } else {
-                    writeNotice(
+                    writeMessage(
                             "checkpoint",
                             id,
                             new JsonFields().putIfAny("stalledPartitions", stalled),
                             out);
                 }
             }
-            case FRAME_NOT_SET -> throw new IllegalStateException("a frame of an unknown kind");
+            case EVENTS, FRAME_NOT_SET -> throw new IllegalStateException("not a notice: " + frame);
         }
     }
 
-    private void writeEvents(SubscribeFrame frame, JsonGenerator out) throws IOException {
-        List<RecordedEvent> events = frame.getEvents().getEventsList();
-        String checkpoint = frame.getOpaqueCheckpoint();
-        String id = lastId;
-        for (int i = 0; i < events.size(); i++) {
-            RecordedEvent event = events.get(i);
-            if (checkpoint.isEmpty()) {
-                id =
-                        places.text(
-                                List.of(
-                                        PartitionPosition.newBuilder()
-                                                .setPartition(event.getPartition())
-                                                .setHistory(event.getHistory())
-                                                .setSequence(event.getSequence())
-                                                .build()));
-            } else {
-                id = i == events.size() - 1 ? checkpoint : Places.checkpoint(lastId, event);
-            }
-            if (isWanted.test(event)) {
-                out.writeRaw("id: " + id + "\ndata: ");
-                EventJson.of(event).write(out);
-                out.writeRaw("\n\n");
-            }
+    private void beginOnce(JsonGenerator out) throws IOException {
+        if (!hasBegun) {
+            hasBegun = true;
+            out.writeRaw(Reply.RECONNECT);
         }
-        lastId = id;
+    }
+
+    @Override
+    public void writeEvent(StoredEvent event, JsonGenerator out) throws IOException {
+        beginOnce(out);
+        if (isOrdered) {
+            if (pending != null) {
+                write(pending, out);
+            }
+            pending = new Message(Places.checkpoint(lastId, event.ordinal()), jsonOf(event));
+            return;
+        }
+        lastId =
+                places.text(
+                        List.of(
+                                PartitionPosition.newBuilder()
+                                        .setPartition(event.partition().value())
+                                        .setHistory(event.history())
+                                        .setSequence(event.content().sequence())
+                                        .build()));
+        if (isWanted.test(event)) {
+            write(new Message(lastId, jsonOf(event)), out);
+        }
+    }
+
+    @Override
+    public void endPage(String checkpoint, JsonGenerator out) throws IOException {
+        if (pending != null) {
+            lastId = checkpoint;
+            write(new Message(checkpoint, pending.json()), out);
+            pending = null;
+        }
+    }
+
+    private static String jsonOf(StoredEvent event) {
+        return new String(
+                StreamedResponse.Text.bytes(StoredEventJson.of(event)::write),
+                StandardCharsets.UTF_8);
+    }
+
+    private static void write(Message event, JsonGenerator out) throws IOException {
+        out.writeRaw("id: " + event.id() + "\ndata: " + event.json() + "\n\n");
     }
 
     private String idOf(SubscribeFrame frame, Position position) {
@@ -106,7 +136,7 @@ final class ServerSentEvents implements StreamedResponse.Format<SubscribeFrame> 
                 : places.text(position.getPartitionsList());
     }
 
-    private void writeNotice(String name, String id, JsonFields data, JsonGenerator out)
+    private void writeMessage(String name, String id, JsonFields data, JsonGenerator out)
             throws IOException {
         lastId = id;
         out.writeRaw(

@@ -1,9 +1,10 @@
 package io.ridgeline.http.read;
 
+import com.google.protobuf.ByteString;
+import io.ridgeline.admin.json.EventJson;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.Direction;
-import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.ReadStreamRequest;
@@ -14,6 +15,7 @@ import io.ridgeline.http.exchange.MediaTypes;
 import io.ridgeline.http.exchange.Parameters;
 import io.ridgeline.http.selection.Places;
 import io.ridgeline.http.selection.StreamAddress;
+import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import java.util.Optional;
@@ -48,7 +50,7 @@ final class StreamReads {
                         // yet.
                         return options.subscribe(
                                 SubscribeRequest.newBuilder().setStream(source),
-                                event -> event.getVersion() >= from.orElse(0L));
+                                event -> event.content().version() >= from.orElse(0L));
                     });
         }
         ReadStreamRequest.Builder request =
@@ -57,7 +59,7 @@ final class StreamReads {
         after.ifPresent(request::setStartAfter);
         options.limit().ifPresent(request::setLimit);
         if (ReadOptions.consistency(exchange) == Consistency.LOCAL) {
-            return options.read(EventStoreGrpc.getReadStreamMethod(), request.build(), _ -> true);
+            return options.read(ScanRequest.of(request.build()), _ -> true);
         }
         return stream.bounds(exchange)
                 .compose(bounds -> {
@@ -71,9 +73,7 @@ final class StreamReads {
                         request.setFromVersion(Math.min(last, from.orElse(last)));
                     }
                     return options.read(
-                            EventStoreGrpc.getReadStreamMethod(),
-                            including(bounds, request),
-                            event -> event.getVersion() <= last);
+                            including(bounds, request), event -> event.content().version() <= last);
                 });
     }
 
@@ -95,29 +95,33 @@ final class StreamReads {
                 stream.metadata().read().setDirection(Direction.BACKWARD).setLimit(1);
         return stream.bounds(exchange)
                 .compose(bounds ->
-                        exchange.call(
-                                EventStoreGrpc.getReadStreamMethod(), including(bounds, last)))
-                .onSuccess(response -> {
-                    if (response == null || response.getEventsCount() == 0) {
-                        exchange.reply().send(200, new JsonFields());
-                    } else if (response.getEvents(0).getType().equals("$skipped")) {
-                        if (!isAnsweredByTag(exchange, response.getEvents(0).getVersion(), false)) {
-                            exchange.reply().send(200, new JsonFields());
-                        }
-                    } else if (!isAnsweredByTag(
-                            exchange, response.getEvents(0).getVersion(), true)) {
-                        exchange.reply()
-                                .type(MediaTypes.JSON)
-                                .send(200, response.getEvents(0).getData().toByteArray());
-                    }
-                });
+                        exchange.ask(
+                                store -> store.first(including(bounds, last), StoredEventJson::of)))
+                .onSuccess(found ->
+                        found.ifPresentOrElse(
+                                event -> sendMetadata(exchange, event),
+                                () -> exchange.reply().send(200, new JsonFields())));
     }
 
-    private static ReadStreamRequest including(
+    private static void sendMetadata(Exchange exchange, EventJson event) {
+        boolean isSkipped = event.type().equals("$skipped");
+        if (isAnsweredByTag(exchange, event.version(), !isSkipped)) {
+            return;
+        } else if (isSkipped) {
+            exchange.reply().send(200, new JsonFields());
+        } else {
+            exchange.reply()
+                    .type(MediaTypes.JSON)
+                    .send(200, ByteString.copyFrom(event.data()).toByteArray());
+        }
+    }
+
+    private static ScanRequest including(
             GetBoundsResponse bounds, ReadStreamRequest.Builder request) {
-        return request.setConsistency(Consistency.SESSION)
-                .setAfter(Position.newBuilder().addPartitions(bounds.getEnd()))
-                .build();
+        return ScanRequest.of(
+                request.setConsistency(Consistency.SESSION)
+                        .setAfter(Position.newBuilder().addPartitions(bounds.getEnd()))
+                        .build());
     }
 
     private static long lastVersion(StreamAddress stream, GetBoundsResponse bounds) {

@@ -3,7 +3,6 @@ package io.ridgeline.http.selection;
 import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.Position;
-import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.client.internal.Micros;
 import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.QueriedPlaces;
@@ -68,8 +67,8 @@ public final class Places {
     /// {@return the checkpoint after an event}
     ///
     /// @param before an earlier checkpoint of the same call
-    public static String checkpoint(String before, RecordedEvent event) {
-        return before + ORDINAL_SEPARATOR + event.getOrdinal();
+    public static String checkpoint(String before, long ordinal) {
+        return before + ORDINAL_SEPARATOR + ordinal;
     }
 
     /// {@return the start at a checkpoint}

@@ -1,7 +1,6 @@
 package io.ridgeline.http.selection;
 
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.api.v1.ReadStreamRequest;
@@ -46,12 +45,12 @@ public record StreamAddress(String stream, String partitionKey) {
     /// {@return the versions of the stream, with everything that was acknowledged before} Fails if
     /// it has a tombstone.
     public Future<GetBoundsResponse> bounds(Exchange exchange) {
-        return exchange.call(
-                        EventStoreGrpc.getGetBoundsMethod(),
-                        GetBoundsRequest.newBuilder()
-                                .setPartitionKey(partitionKey)
-                                .setStream(stream)
-                                .build())
+        return exchange.ask(store ->
+                        store.bounds(
+                                GetBoundsRequest.newBuilder()
+                                        .setPartitionKey(partitionKey)
+                                        .setStream(stream)
+                                        .build()))
                 .map(bounds -> {
                     if (bounds.getDeleted()) {
                         throw new Problem(

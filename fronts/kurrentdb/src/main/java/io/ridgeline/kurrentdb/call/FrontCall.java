@@ -3,6 +3,7 @@ package io.ridgeline.kurrentdb.call;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
@@ -19,12 +20,17 @@ import io.ridgeline.runtime.local.LocalApi;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.read.ReadTask;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.store.Stores;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +52,7 @@ public final class FrontCall {
     private final ServerCall<byte[], byte[]> call;
     private final @Nullable String connectionName;
     private final Node node;
+    private final Stores stores;
     private final LocalApi api;
     private final Context context = Context.current();
     private final TrackedCall tracked = Objects.requireNonNull(TrackedCall.current());
@@ -60,9 +67,23 @@ public final class FrontCall {
     private boolean isInputOver;
     private boolean hasSentHeaders;
     private boolean isEnded;
-    private long unreadBytes;
+    private long sentBytes;
 
-    private FrontCall(ServerCall<byte[], byte[]> call, Metadata headers, Node node, LocalApi api) {
+    /// The [#sentBytes] when the client last had read almost everything.
+    private long readBytes;
+
+    /// The read that the handler waits for, and its end.
+    private @Nullable ReadTask<?> followed;
+
+    private @Nullable CompletableFuture<?> followedEnd;
+
+    private FrontCall(
+            ServerCall<byte[], byte[]> call,
+            Metadata headers,
+            Node node,
+            Stores stores,
+            LocalApi api) {
+        this.stores = stores;
         connectionName = headers.get(CONNECTION_NAME);
         this.call = call;
         this.node = node;
@@ -76,9 +97,10 @@ public final class FrontCall {
             ServerCall<byte[], byte[]> call,
             Metadata headers,
             Node node,
+            Stores stores,
             LocalApi api,
             Consumer<FrontCall> handler) {
-        FrontCall front = new FrontCall(call, headers, node, api);
+        FrontCall front = new FrontCall(call, headers, node, stores, api);
         front.tracked.onRefused(
                 refusal -> front.fail(ClientErrors.of(front.earlyRefusals.apply(refusal))));
         call.request(1);
@@ -112,9 +134,14 @@ public final class FrontCall {
         }
     }
 
-    /// {@return the node's own API, with the rights of the caller}
+    /// {@return the store, with the rights of the caller}
     public LocalStore store() {
-        return new LocalStore(this, api.channel(Caller.current()));
+        return new LocalStore(this, stores.ofCurrentCall(true, false));
+    }
+
+    /// {@return the node's own API for groups, with the rights of the caller}
+    public Channel commands() {
+        return api.channel(Caller.current());
     }
 
     /// {@return the node's configuration}
@@ -265,7 +292,7 @@ public final class FrontCall {
                 hasSentHeaders = true;
                 call.sendHeaders(new Metadata());
             }
-            unreadBytes += bytes.length;
+            sentBytes += bytes.length;
             call.sendMessage(bytes);
         }
     }
@@ -280,13 +307,44 @@ public final class FrontCall {
             while (!call.isReady()) {
                 await(0);
             }
-            unreadBytes = 0;
+            readBytes = sentBytes;
         }
         unread.onRead();
     }
 
     private synchronized long unreadBytes() {
-        return unreadBytes;
+        return sentBytes - readBytes;
+    }
+
+    synchronized long sentBytes() {
+        return sentBytes;
+    }
+
+    synchronized boolean isReady() {
+        boolean isReady = call.isReady();
+        if (isReady) {
+            readBytes = sentBytes;
+        }
+        return isReady;
+    }
+
+    /// Starts a read that sends to the client, and waits for its end. Throws as soon as the call
+    /// ends.
+    void follow(Supplier<ReadTask<?>> read, CompletableFuture<?> end) {
+        ReadTask<?> task;
+        synchronized (this) {
+            requireOpen();
+            task = read.get();
+            followed = task;
+            followedEnd = end;
+        }
+        try {
+            end.join();
+        } catch (CancellationException _) {
+            throw Status.CANCELLED.withDescription("the call has ended").asRuntimeException();
+        } finally {
+            task.close();
+        }
     }
 
     /// Resets the call, and drops the responses that the client has not read.
@@ -333,6 +391,10 @@ public final class FrontCall {
 
     private synchronized void markEnded() {
         isEnded = true;
+        if (followed != null && followedEnd != null) {
+            followed.close();
+            followedEnd.cancel(false);
+        }
         dropReceived();
         notifyAll();
     }
@@ -363,6 +425,9 @@ public final class FrontCall {
         @Override
         public void onReady() {
             synchronized (FrontCall.this) {
+                if (followed != null) {
+                    followed.wake();
+                }
                 FrontCall.this.notifyAll();
             }
         }

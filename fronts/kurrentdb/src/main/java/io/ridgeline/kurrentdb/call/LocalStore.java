@@ -1,43 +1,83 @@
 package io.ridgeline.kurrentdb.call;
 
 import io.grpc.CallOptions;
-import io.grpc.Channel;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
-import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
+import io.ridgeline.api.v1.ReadResponse;
+import io.ridgeline.api.v1.SubscribeFrame;
+import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.kurrentdb.event.StreamName;
+import io.ridgeline.runtime.call.UnaryResponses;
+import io.ridgeline.runtime.read.EventReceiver;
+import io.ridgeline.runtime.read.ReadTask;
+import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.store.Store;
+import io.ridgeline.runtime.wire.StoredEvent;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The node's own API for one call of a client. Its methods block, and throw [RefusedException].
+/// The node's store for one call of a client. Its methods block, and throw [RefusedException].
 ///
 /// @param call the call on whose behalf the node is asked
-/// @param channel has the rights of that call
-public record LocalStore(FrontCall call, Channel channel) {
-    /// {@return the response to one attempt}
-    public <Q, R> R unary(MethodDescriptor<Q, R> method, Q request, Deadline deadline) {
+/// @param store has the rights of that call
+public record LocalStore(FrontCall call, Store store) {
+    /// {@return the result of one attempt}
+    public static <R> R await(CompletableFuture<R> attempt, Deadline deadline) {
         try {
-            return ClientCalls.blockingUnaryCall(
-                    channel, method, CallOptions.DEFAULT.withDeadline(deadline), request);
-        } catch (StatusRuntimeException e) {
-            throw new RefusedException(Refusal.from(e));
+            return attempt.get(deadline.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw new RefusedException(
+                    UnaryResponses.refusal(Objects.requireNonNull(e.getCause())));
+        } catch (TimeoutException _) {
+            throw RefusedException.of(
+                    ErrorCode.TIMEOUT,
+                    "the node has not answered in time; a write may have happened: repeat it with the same event ids");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw Status.CANCELLED.withCause(e).asRuntimeException();
         }
     }
 
-    /// {@return the response to a request that is safe to repeat} Rides out a takeover.
+    /// {@return the response to a command for groups that is safe to repeat} Rides out a takeover.
+    public <Q, R> R command(MethodDescriptor<Q, R> method, Q request) {
+        Retries retries = new Retries(call, call.deadline());
+        return retries.run(() -> {
+            try {
+                return ClientCalls.blockingUnaryCall(
+                        call.commands(),
+                        method,
+                        CallOptions.DEFAULT.withDeadline(retries.deadline()),
+                        request);
+            } catch (StatusRuntimeException e) {
+                throw new RefusedException(Refusal.from(e));
+            }
+        });
+    }
+
+    /// {@return the result of a lookup} Rides out a takeover.
     ///
     /// @param clientDeadline null for none
-    public <Q, R> R retried(
-            MethodDescriptor<Q, R> method, Q request, @Nullable Deadline clientDeadline) {
+    public <R> R lookUp(
+            Function<Store, CompletableFuture<R>> lookup, @Nullable Deadline clientDeadline) {
         Retries retries = new Retries(call, clientDeadline);
-        return retries.run(() -> unary(method, request, retries.deadline()));
+        return retries.run(() -> await(lookup.apply(store), retries.deadline()));
     }
 
     /// {@return the versions of a stream, with every write that was acknowledged before}
@@ -45,41 +85,50 @@ public record LocalStore(FrontCall call, Channel channel) {
     /// @param clientDeadline null for none
     /// @throws RefusedException also if the stream has a tombstone
     public GetBoundsResponse bounds(StreamName stream, @Nullable Deadline clientDeadline) {
-        GetBoundsResponse bounds =
-                retried(
-                        EventStoreGrpc.getGetBoundsMethod(),
-                        GetBoundsRequest.newBuilder()
-                                .setPartitionKey(stream.partitionKey())
-                                .setStream(stream.name())
-                                .build(),
-                        clientDeadline);
+        GetBoundsRequest request =
+                GetBoundsRequest.newBuilder()
+                        .setPartitionKey(stream.partitionKey())
+                        .setStream(stream.name())
+                        .build();
+        GetBoundsResponse bounds = lookUp(each -> each.bounds(request), clientDeadline);
         if (bounds.getDeleted()) {
             throw ClientErrors.deleted(stream);
         }
         return bounds;
     }
 
-    /// Passes the responses of a read or subscription on, each once the client has read the one
-    /// before. Rides out a takeover.
+    /// Passes the events of a read on, as fast as the client takes them. Rides out a takeover.
     ///
-    /// @param request asks for the events after those that were passed on; null if there are none
-    public <Q, R> void relay(
-            MethodDescriptor<Q, R> method, Supplier<@Nullable Q> request, Consumer<R> relay) {
+    /// @param rest asks for the events after those that were passed on; null if there are none
+    /// @param events must not block
+    public void read(Supplier<@Nullable ScanRequest> rest, Consumer<StoredEvent> events) {
+        this.<ScanRequest, ReadResponse>relay(rest, store::read, events, _ -> {});
+    }
+
+    /// Does the same for a subscription.
+    public void subscribe(
+            Supplier<@Nullable SubscribeRequest> rest,
+            Consumer<StoredEvent> events,
+            Consumer<SubscribeFrame> notices) {
+        relay(rest, store::subscribe, events, notices);
+    }
+
+    private <Q, N> void relay(
+            Supplier<@Nullable Q> rest,
+            BiFunction<Q, EventReceiver<N>, ReadTask<?>> read,
+            Consumer<StoredEvent> events,
+            Consumer<N> notices) {
         Retries retries = new Retries(call, call.deadline());
-        for (Q next = request.get(); next != null; next = request.get()) {
-            Responses<R> responses = new Responses<>(call, channel, method, next);
-            try (responses) {
-                while (responses.passNext(relay)) {
-                    call.awaitReady();
-                }
+        for (Q next = rest.get(); next != null; next = rest.get()) {
+            Q request = next;
+            Relay<N> relay = new Relay<>(call, events, notices);
+            Optional<Refusal> failure = relay.run(receiver -> read.apply(request, receiver));
+            if (failure.isEmpty()) {
                 return;
-            } catch (RefusedException e) {
-                // The first response may be empty, and precede the same failure again.
-                if (responses.count() > 1) {
-                    retries = new Retries(call, call.deadline());
-                }
-                retries.pauseOrThrow(e);
+            } else if (relay.hasProgressed()) {
+                retries = new Retries(call, call.deadline());
             }
+            retries.pauseOrThrow(new RefusedException(failure.get()));
         }
     }
 }

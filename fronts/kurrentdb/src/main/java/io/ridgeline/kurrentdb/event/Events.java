@@ -1,10 +1,11 @@
 package io.ridgeline.kurrentdb.event;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.kurrent.dbclient.proto.shared.Shared;
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp;
 import io.ridgeline.api.v1.NewEvent;
-import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.runtime.wire.Uuids;
 import java.util.Map;
 import java.util.UUID;
@@ -65,33 +66,39 @@ public final class Events {
 
     /// {@return the system metadata of a stored event} Its creation time is in units of 100 ns
     /// since 1970.
-    public static Map<String, String> systemMetadata(RecordedEvent event) {
+    public static Map<String, String> systemMetadata(
+            String type, String contentType, long createdMicros) {
         return Map.of(
                 TYPE,
-                event.getType(),
+                type,
                 CONTENT_TYPE,
-                event.getContentType().isEmpty() ? JSON : event.getContentType(),
+                contentType.isEmpty() ? JSON : contentType,
                 "created",
-                Long.toString(event.getCreatedMicros() * TICKS_PER_MICRO));
+                Long.toString(createdMicros * TICKS_PER_MICRO));
     }
 
-    /// {@return a stored event as the result of a read} Both of its positions are its ordinal.
-    public static ReadResp toResponse(RecordedEvent event, boolean idAsText) {
+    /// {@return a stored event as the result of a read, which shares its bytes} Both of its
+    /// positions are its ordinal.
+    public static ReadResp toResponse(StoredEvent stored, boolean idAsText) {
+        var event = stored.content();
+        long ordinal = stored.ordinal();
+        var recorded =
+                ReadResp.ReadEvent.RecordedEvent.newBuilder()
+                        .setId(EventIds.of(event.id(), idAsText))
+                        .setStreamIdentifier(StreamName.identifierOf(event.stream()))
+                        .setStreamRevision(event.version())
+                        .setCommitPosition(ordinal)
+                        .setPreparePosition(ordinal)
+                        .putAllMetadata(
+                                systemMetadata(
+                                        event.type(), event.contentType(), event.createdMicros()))
+                        .setCustomMetadata(UnsafeByteOperations.unsafeWrap(event.metadata()))
+                        .setData(UnsafeByteOperations.unsafeWrap(event.data()));
         return ReadResp.newBuilder()
                 .setEvent(
                         ReadResp.ReadEvent.newBuilder()
-                                .setCommitPosition(event.getOrdinal())
-                                .setEvent(
-                                        ReadResp.ReadEvent.RecordedEvent.newBuilder()
-                                                .setId(EventIds.of(event, idAsText))
-                                                .setStreamIdentifier(
-                                                        StreamName.identifierOf(event.getStream()))
-                                                .setStreamRevision(event.getVersion())
-                                                .setCommitPosition(event.getOrdinal())
-                                                .setPreparePosition(event.getOrdinal())
-                                                .putAllMetadata(systemMetadata(event))
-                                                .setCustomMetadata(event.getMetadata())
-                                                .setData(event.getData())))
+                                .setCommitPosition(ordinal)
+                                .setEvent(recorded))
                 .build();
     }
 }

@@ -22,7 +22,6 @@ import io.ridgeline.api.v1.ListParkedStreamsRequest;
 import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.ParkedSelection;
 import io.ridgeline.api.v1.ParkedStream;
-import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.RetryParkedStreamsRequest;
 import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.event.Filters;
@@ -110,7 +109,7 @@ public final class SubscriptionCommands {
                 ? -1
                 : new SubscriptionProgress(call)
                         .lastUpTo(stream, revision - 1)
-                        .map(RecordedEvent::getOrdinal)
+                        .map(SubscriptionProgress.Place::ordinal)
                         .orElse(-1L);
     }
 
@@ -191,10 +190,9 @@ public final class SubscriptionCommands {
         do {
             ListGroupsResponse page =
                     call.store()
-                            .retried(
+                            .command(
                                     ConsumerGroupsGrpc.getListGroupsMethod(),
-                                    ListGroupsRequest.newBuilder().setPageToken(token).build(),
-                                    call.deadline());
+                                    ListGroupsRequest.newBuilder().setPageToken(token).build());
             for (GroupStatus group : page.getGroupsList()) {
                 SubscriptionSettings settings = SubscriptionSettings.of(group);
                 if (settings.name().groupName().equals(group.getName())
@@ -261,7 +259,7 @@ public final class SubscriptionCommands {
 
     private <Q, R> R ask(SubscriptionName name, MethodDescriptor<Q, R> method, Q request) {
         try {
-            return call.store().retried(method, request, call.deadline());
+            return call.store().command(method, request);
         } catch (RefusedException e) {
             throw name.error(e.refusal());
         }

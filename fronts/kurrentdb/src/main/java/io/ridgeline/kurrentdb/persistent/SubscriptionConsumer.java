@@ -67,8 +67,7 @@ public final class SubscriptionConsumer {
         Context ofCall = Context.current().fork().attach();
         try {
             member =
-                    call.store()
-                            .channel()
+                    call.commands()
                             .newCall(ConsumerGroupsGrpc.getConsumeMethod(), CallOptions.DEFAULT);
         } finally {
             Context.current().detach(ofCall);
@@ -268,7 +267,11 @@ public final class SubscriptionConsumer {
                                                 .setStreamRevision(event.getVersion())
                                                 .setCommitPosition(event.getOrdinal())
                                                 .setPreparePosition(event.getOrdinal())
-                                                .putAllMetadata(Events.systemMetadata(event))
+                                                .putAllMetadata(
+                                                        Events.systemMetadata(
+                                                                event.getType(),
+                                                                event.getContentType(),
+                                                                event.getCreatedMicros()))
                                                 .setCustomMetadata(event.getMetadata())
                                                 .setData(event.getData())))
                 .build();

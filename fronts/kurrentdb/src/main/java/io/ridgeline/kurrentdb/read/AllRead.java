@@ -1,11 +1,11 @@
 package io.ridgeline.kurrentdb.read;
 
 import io.ridgeline.api.v1.Consistency;
-import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.ReadAllRequest;
-import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.kurrentdb.call.FrontCall;
+import io.ridgeline.runtime.read.scan.ScanRequest;
+import io.ridgeline.runtime.wire.StoredEvent;
 
 /// Reads `$all` in the cluster order. A position is the place before its event: a forward read
 /// includes that event, and a backward read does not.
@@ -26,14 +26,10 @@ final class AllRead {
     }
 
     void run() {
-        call.store()
-                .relay(
-                        EventStoreGrpc.getReadAllMethod(),
-                        this::rest,
-                        response -> response.getEventsList().forEach(this::send));
+        call.store().read(this::rest, this::send);
     }
 
-    private ReadAllRequest rest() {
+    private ScanRequest rest() {
         ReadAllRequest.Builder request =
                 ReadAllRequest.newBuilder()
                         .setOrdered(true)
@@ -44,12 +40,12 @@ final class AllRead {
         if (passed != (options.isBackwards() ? ReadOptions.END : -1)) {
             request.setStart(OrderStart.newBuilder().setOrdinal(passed));
         }
-        return request.build();
+        return ScanRequest.of(request.build());
     }
 
-    private void send(RecordedEvent event) {
+    private void send(StoredEvent event) {
         call.send(options.toResponse(event));
         sent++;
-        passed = event.getOrdinal();
+        passed = event.ordinal();
     }
 }

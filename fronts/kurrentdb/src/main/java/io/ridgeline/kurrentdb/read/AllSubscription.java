@@ -1,11 +1,10 @@
 package io.ridgeline.kurrentdb.read;
 
-import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.OrderStart;
-import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.kurrentdb.call.FrontCall;
+import io.ridgeline.runtime.wire.StoredEvent;
 
 /// Sends the events of `$all` after a position, and then new ones, in the cluster order. With a
 /// filter, checkpoints tell how far it has searched.
@@ -25,7 +24,7 @@ final class AllSubscription {
     }
 
     void run() {
-        call.store().relay(EventStoreGrpc.getSubscribeMethod(), this::rest, this::send);
+        call.store().subscribe(this::rest, this::sendEvent, this::sendNotice);
     }
 
     private SubscribeRequest rest() {
@@ -44,18 +43,21 @@ final class AllSubscription {
                 .build();
     }
 
-    private void send(SubscribeFrame frame) {
+    private void confirmOnce() {
         if (!isConfirmed) {
             isConfirmed = true;
             call.send(Notices.confirmation());
         }
-        for (RecordedEvent event : frame.getEvents().getEventsList()) {
-            call.send(options.toResponse(event));
-            passed = event.getOrdinal();
-        }
-        if (frame.hasEvents()) {
-            return;
-        }
+    }
+
+    private void sendEvent(StoredEvent event) {
+        confirmOnce();
+        call.send(options.toResponse(event));
+        passed = event.ordinal();
+    }
+
+    private void sendNotice(SubscribeFrame frame) {
+        confirmOnce();
         passed = frame.getCheckpointOrdinal();
         if (frame.hasCaughtUp()) {
             call.send(Notices.caughtUpInAll(passed));

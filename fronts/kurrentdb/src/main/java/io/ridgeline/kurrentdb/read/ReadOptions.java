@@ -4,11 +4,11 @@ import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadReq;
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp;
 import io.ridgeline.api.v1.Direction;
 import io.ridgeline.api.v1.Filter;
-import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.kurrentdb.event.Events;
 import io.ridgeline.kurrentdb.event.Filters;
 import io.ridgeline.kurrentdb.event.StreamName;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.StoredEvent;
 
 /// The options of a read. Its unsigned numbers beyond the range of `long` count as [#END].
 record ReadOptions(ReadReq.Options message) {
@@ -103,7 +103,7 @@ record ReadOptions(ReadReq.Options message) {
     }
 
     /// {@return an event with its id in the form that the client has asked for}
-    ReadResp toResponse(RecordedEvent event) {
+    ReadResp toResponse(StoredEvent event) {
         return Events.toResponse(event, message.getUuidOption().hasString());
     }
 

@@ -2,14 +2,14 @@ package io.ridgeline.kurrentdb.read;
 
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp;
 import io.ridgeline.api.v1.Consistency;
-import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.api.v1.ReadStreamRequest;
-import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.call.LocalStore;
 import io.ridgeline.kurrentdb.event.ExpectedRevision;
 import io.ridgeline.kurrentdb.event.StreamName;
+import io.ridgeline.runtime.read.scan.ScanRequest;
+import io.ridgeline.runtime.wire.StoredEvent;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a stream, and tells an empty result from a stream that is missing or deleted.
@@ -36,10 +36,7 @@ final class StreamRead {
     }
 
     void run() {
-        store.relay(
-                EventStoreGrpc.getReadStreamMethod(),
-                this::rest,
-                response -> response.getEventsList().forEach(this::send));
+        store.read(this::rest, this::send);
         if (sent == 0) {
             finishEmpty();
         } else if (options.wantsRevisions()) {
@@ -52,22 +49,23 @@ final class StreamRead {
         }
     }
 
-    private @Nullable ReadStreamRequest rest() {
+    private @Nullable ScanRequest rest() {
         if (sent == options.count() || next < 0) {
             return null;
         }
-        return ReadStreamRequest.newBuilder()
-                .setStream(stream.name())
-                .setPartitionKey(stream.partitionKey())
-                .setConsistency(Consistency.LINEARIZABLE)
-                .setDirection(options.direction())
-                .setFromVersion(next)
-                .setLimit(options.count() - sent)
-                .build();
+        return ScanRequest.of(
+                ReadStreamRequest.newBuilder()
+                        .setStream(stream.name())
+                        .setPartitionKey(stream.partitionKey())
+                        .setConsistency(Consistency.LINEARIZABLE)
+                        .setDirection(options.direction())
+                        .setFromVersion(next)
+                        .setLimit(options.count() - sent)
+                        .build());
     }
 
-    private void send(RecordedEvent event) {
-        long revision = event.getVersion();
+    private void send(StoredEvent event) {
+        long revision = event.content().version();
         if (sent == 0 && !options.isBackwards() && revision > from && options.wantsRevisions()) {
             call.send(ReadResp.newBuilder().setFirstStreamPosition(revision).build());
         }

@@ -1,12 +1,11 @@
 package io.ridgeline.kurrentdb.read;
 
-import io.ridgeline.api.v1.EventStoreGrpc;
-import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.call.LocalStore;
 import io.ridgeline.kurrentdb.event.StreamName;
+import io.ridgeline.runtime.wire.StoredEvent;
 
 /// Sends the events of a stream after a revision, and then new ones.
 final class StreamSubscription {
@@ -29,7 +28,7 @@ final class StreamSubscription {
         LocalStore store = call.store();
         long last = store.bounds(stream, call.deadline()).getNextVersion() - 1;
         passed = options.from() == ReadOptions.END ? last : options.from();
-        store.relay(EventStoreGrpc.getSubscribeMethod(), this::rest, this::send);
+        store.subscribe(this::rest, this::sendEvent, this::sendNotice);
     }
 
     private SubscribeRequest rest() {
@@ -43,15 +42,21 @@ final class StreamSubscription {
                 .build();
     }
 
-    private void send(SubscribeFrame frame) {
+    private void confirmOnce() {
         if (!isConfirmed) {
             isConfirmed = true;
             call.send(Notices.confirmation());
         }
-        for (RecordedEvent event : frame.getEvents().getEventsList()) {
-            call.send(options.toResponse(event));
-            passed = event.getVersion();
-        }
+    }
+
+    private void sendEvent(StoredEvent event) {
+        confirmOnce();
+        call.send(options.toResponse(event));
+        passed = event.content().version();
+    }
+
+    private void sendNotice(SubscribeFrame frame) {
+        confirmOnce();
         if (frame.hasCaughtUp()) {
             call.send(Notices.caughtUpInStream(passed));
         }

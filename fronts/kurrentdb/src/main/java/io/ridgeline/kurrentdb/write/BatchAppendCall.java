@@ -30,7 +30,7 @@ public final class BatchAppendCall {
 
     private final FrontCall call;
     private final LocalStore store;
-    private final AppendPipe pipe;
+
     private final long unansweredBytesMax;
 
     /// By the bytes of their correlation ids.
@@ -44,7 +44,7 @@ public final class BatchAppendCall {
     private BatchAppendCall(FrontCall call) {
         this.call = call;
         store = call.store();
-        pipe = new AppendPipe(store.channel());
+
         unansweredBytesMax = call.config().limits().callBytes().asLongValue();
     }
 
@@ -68,7 +68,6 @@ public final class BatchAppendCall {
             failUnlessFailed(e);
         } finally {
             incomplete.values().forEach(BatchedAppend::close);
-            pipe.finish();
         }
         synchronized (this) {
             awaitAnswers(() -> unanswered == 0);
@@ -138,7 +137,8 @@ public final class BatchAppendCall {
         if (write.events().isEmpty() || write.stream().isMetadata()) {
             return () -> writer.append(write);
         }
-        CompletableFuture<AppendResponse> firstAttempt = pipe.submit(write.toRequest().build());
+        CompletableFuture<AppendResponse> firstAttempt =
+                store.store().append(write.toRequest().build());
         return () -> writer.complete(write, firstAttempt);
     }
 

@@ -5,9 +5,7 @@ import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetBoundsResponse;
-import io.ridgeline.api.v1.RetentionGrpc;
 import io.ridgeline.api.v1.SetStreamMetadataRequest;
 import io.ridgeline.api.v1.StreamVersions;
 import io.ridgeline.api.v1.Trim;
@@ -55,14 +53,7 @@ final class Writer {
                             .setAppend(write.toRequest())
                             .setChangesOnly(true)
                             .build();
-            return run(
-                    List.of(write),
-                    () ->
-                            List.of(
-                                    store.unary(
-                                            RetentionGrpc.getSetStreamMetadataMethod(),
-                                            request,
-                                            retries.deadline())));
+            return run(List.of(write), () -> List.of(await(store.store().setMetadata(request))));
         }
         return submit(write, write.toRequest().build());
     }
@@ -76,7 +67,7 @@ final class Writer {
                         List.of(
                                 begun.isEmpty()
                                         ? attempt(write.toRequest().build())
-                                        : AppendPipe.await(begun.remove(), retries.deadline())));
+                                        : await(begun.remove())));
     }
 
     /// Appends to several ordinary streams.
@@ -87,14 +78,7 @@ final class Writer {
         AppendAcrossRequest.Builder parts = AppendAcrossRequest.newBuilder();
         writes.forEach(write -> parts.addParts(write.toRequest()));
         AppendAcrossRequest request = parts.build();
-        return run(
-                writes,
-                () ->
-                        store.unary(
-                                        EventStoreGrpc.getAppendAcrossMethod(),
-                                        request,
-                                        retries.deadline())
-                                .getPartsList());
+        return run(writes, () -> await(store.store().appendAcross(request)).getPartsList());
     }
 
     /// Trims a stream.
@@ -120,7 +104,11 @@ final class Writer {
     }
 
     private AppendResponse attempt(AppendRequest request) {
-        return store.unary(EventStoreGrpc.getAppendMethod(), request, retries.deadline());
+        return await(store.store().append(request));
+    }
+
+    private <R> R await(CompletableFuture<R> attempt) {
+        return LocalStore.await(attempt, retries.deadline());
     }
 
     private WriteResult run(List<Write> writes, Supplier<List<AppendResponse>> attempt) {

@@ -2,7 +2,6 @@ package io.ridgeline.runtime.group.feed;
 
 import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.api.v1.OrderStart;
-import io.ridgeline.api.v1.Position;
 import io.ridgeline.engine.group.dispatch.EventFeed;
 import io.ridgeline.engine.order.LogMerge;
 import io.ridgeline.engine.state.PartitionView;
@@ -11,31 +10,26 @@ import io.ridgeline.runtime.call.ReadFailures;
 import io.ridgeline.runtime.call.ThreadLocalOutput;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.cursor.EventFilter;
-import io.ridgeline.runtime.read.cursor.PartitionCursor;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
-import io.ridgeline.runtime.read.merge.MergeContext;
-import io.ridgeline.runtime.read.merge.MergeStart;
 import io.ridgeline.runtime.read.merge.PartitionMerge;
-import io.ridgeline.runtime.read.merge.PartitionReceiver;
-import io.ridgeline.runtime.read.position.LocalPartitions;
-import io.ridgeline.runtime.read.position.Positions;
+import io.ridgeline.runtime.read.scan.EventScan;
+import io.ridgeline.runtime.read.scan.PendingScan;
+import io.ridgeline.runtime.read.scan.ScanLane;
+import io.ridgeline.runtime.read.scan.ScanRequest;
+import io.ridgeline.runtime.read.scan.ScanSink;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.RecordedEventWriter;
+import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.PartitionId;
-import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
-import io.ridgeline.spi.event.Transaction;
-import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the events of a group with an ordered merge of all partitions. After a failure, the next
@@ -46,8 +40,8 @@ public final class GroupFeed implements EventFeed {
     private final EventFilter indexFilter;
     private final SortedMap<PartitionId, Long> origin;
     private final Runnable wake;
-    private final List<Receiver> receivers = new ArrayList<>();
-    private @Nullable PartitionMerge merge;
+    private final List<ScanLane> begun = new ArrayList<>();
+    private @Nullable EventScan scan;
     private @Nullable Sink sink;
     private long reached;
     private long eventMicros;
@@ -76,11 +70,12 @@ public final class GroupFeed implements EventFeed {
     public LogMerge.Pause read(Sink receiver, long goal) {
         sink = receiver;
         try {
-            PartitionMerge open = merge == null ? open() : merge;
-            merge = open;
-            open.awaitClosing(goal);
-            LogMerge.Pause pause = open.step();
-            reached = Math.max(reached, open.reached());
+            EventScan open = scan == null ? open() : scan;
+            scan = open;
+            PartitionMerge merge = Objects.requireNonNull(open.merge());
+            merge.awaitClosing(goal);
+            LogMerge.Pause pause = open.step(reads.settings().pageBytes());
+            reached = Math.max(reached, merge.reached());
             return pause;
         } catch (RefusedException | StorageException e) {
             close();
@@ -88,27 +83,19 @@ public final class GroupFeed implements EventFeed {
         }
     }
 
-    private PartitionMerge open() {
-        MergeContext merges = reads.scope().merges();
-        LocalPartitions partitions = merges.partitions();
-        Collection<Partition> all = partitions.localPartitions(List.of());
+    private EventScan open() {
         OrderStart after =
                 reached < 0
                         ? OrderStart.getDefaultInstance()
                         : OrderStart.newBuilder().setOrdinal(reached).build();
-        MergeStart start =
-                MergeStart.of(
-                        new MergeStart.Request(
-                                "", Position.getDefaultInstance(), after, Direction.FORWARD, true),
-                        all,
-                        new Positions(partitions));
-        return new PartitionMerge(
-                merges,
-                start,
-                all,
-                true,
-                partition -> new Receiver(partitions.requireReadable(partition)),
-                wake);
+        ScanRequest request =
+                ScanRequest.endless(
+                        new ScanRequest.Source.Merged(List.of(), after, true),
+                        new ScanRequest.Start.At(0),
+                        () -> indexFilter);
+        // A scan from an ordinal asks no coordinator.
+        return Objects.requireNonNull(
+                new PendingScan(request, reads.contextOfNode(wake)).tryBegin(new Receiver()));
     }
 
     @Override
@@ -124,102 +111,82 @@ public final class GroupFeed implements EventFeed {
 
     /// {@return the number of events in the logs that it has not passed, whether they match or not}
     long eventsLeft() {
-        return receivers.stream()
+        return begun.stream()
                 .mapToLong(each ->
                         Math.max(
                                 0,
-                                each.cursor.partition().published().lastVisibleSequence()
-                                        - each.passed))
+                                each.partition().published().lastVisibleSequence() - each.passed()))
                 .sum();
     }
 
     /// {@return the partitions for which it waits}
     List<PartitionId> awaitedPartitions() {
-        return merge == null ? List.of() : merge.awaitedPartitions();
+        return scan == null ? List.of() : Objects.requireNonNull(scan.merge()).awaitedPartitions();
     }
 
     /// Frees the memory of the merge. A further read begins a new one.
     @Override
     public void close() {
-        if (merge != null) {
-            merge.close();
+        if (scan != null) {
+            scan.close();
         }
-        merge = null;
-        receivers.clear();
+        scan = null;
+        begun.clear();
     }
 
-    private final class Receiver implements PartitionReceiver, Supplier<byte[]> {
-        private final PartitionCursor cursor;
-        private final PartitionId id;
-        private final long leftOutUpTo;
-        private long passed = -1;
-        private @Nullable Transaction transaction;
-        private @Nullable Events event;
-
-        Receiver(Partition partition) {
-            id = partition.id();
-            leftOutUpTo = origin.getOrDefault(id, -1L);
+    private final class Receiver implements ScanSink {
+        @Override
+        public void onBegun(ScanLane lane) {
+            Partition partition = lane.partition();
+            long leftOutUpTo = origin.getOrDefault(partition.id(), -1L);
             if (leftOutUpTo > reached) {
                 PartitionView state = partition.published();
-                passed =
+                lane.skipTo(
                         ConfirmedLog.of(partition, state)
-                                .lastUpTo(leftOutUpTo, state.lastVisibleSequence());
+                                .lastUpTo(leftOutUpTo, state.lastVisibleSequence()));
             }
-            cursor = PartitionCursor.after(partition, null, passed);
-            cursor.narrowTo(indexFilter);
-            receivers.add(this);
+            begun.add(lane);
         }
 
         @Override
-        public PartitionCursor cursor() {
-            return cursor;
-        }
-
-        @Override
-        public void onPassed(long sequence) {
-            passed = sequence;
-        }
-
-        @Override
-        public boolean accept(Transaction stored, Events current) {
-            long ordinal = Ordinals.of(id, stored, current.place());
-            if (ordinal <= leftOutUpTo || !selection.matches(stored, current)) {
+        public boolean accept(StoredEvent event) {
+            long ordinal = event.ordinal();
+            if (ordinal <= origin.getOrDefault(event.partition(), -1L)
+                    || !selection.matches(event.transaction(), event.content())) {
                 return true;
             }
-            transaction = stored;
-            event = current;
             reached = ordinal;
             eventMicros =
                     Ordinals.isTimed(ordinal)
                             ? Ordinals.toMicros(ordinal)
-                            : current.createdMicros();
-            boolean goesOn =
-                    Objects.requireNonNull(sink)
-                            .accept(streamOf(stored, current), current.version(), ordinal, this);
-            transaction = null;
-            event = null;
-            return goesOn;
+                            : event.content().createdMicros();
+            return Objects.requireNonNull(sink)
+                    .accept(
+                            subjectOf(event.stream()),
+                            event.content().version(),
+                            ordinal,
+                            () -> encode(event));
         }
 
         /// A notice follows the events of its subject to the same member.
-        private static StreamKey streamOf(Transaction stored, Events current) {
-            StreamKey stream = stored.streams().get(current.streamPlace());
+        private static StreamKey subjectOf(StreamKey stream) {
             return NoticeStreams.contains(stream.stream())
                     ? new StreamKey(stream.partitionKey(), NoticeStreams.subjectOf(stream.stream()))
                     : stream;
         }
 
-        @Override
-        public byte[] get() {
+        /// The member gets only some of the events, so it is told of no gaps.
+        private static byte[] encode(StoredEvent event) {
             ProtoOutput out = ThreadLocalOutput.take();
             RecordedEventWriter.write(
                     out,
                     ConsumeResponse.Batch.EVENTS_FIELD_NUMBER,
-                    id,
-                    cursor.history(),
-                    Objects.requireNonNull(transaction),
-                    Objects.requireNonNull(event),
-                    false);
+                    new StoredEvent(
+                            event.partition(),
+                            event.history(),
+                            event.transaction(),
+                            event.content(),
+                            false));
             return out.toByteArray();
         }
     }

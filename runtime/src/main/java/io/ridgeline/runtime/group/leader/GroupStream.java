@@ -72,8 +72,9 @@ final class GroupStream {
         reader.scan(
                 first,
                 Direction.FORWARD,
-                (_, _, event) ->
-                        !event.type().equals(TYPE) || events.add(content(InternalEvent.of(event))));
+                event ->
+                        !event.content().type().equals(TYPE)
+                                || events.add(content(InternalEvent.of(event.content()))));
         GroupLeader leader = new GroupLeader(new SecureRandom().nextLong() | 1, host, events, end);
         stamp = head.next();
         isOverwriting = leader::isOverwriting;

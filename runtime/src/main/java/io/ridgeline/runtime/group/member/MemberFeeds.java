@@ -12,7 +12,6 @@ import io.ridgeline.runtime.read.InternalStreamReader;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
 import java.time.Duration;
@@ -89,9 +88,9 @@ final class MemberFeeds {
         stream.scan(
                 version,
                 Direction.FORWARD,
-                (partition, transaction, event) -> {
-                    if (Ordinals.of(partition.id(), transaction, event.place()) == ordinal) {
-                        type.append(event.type());
+                event -> {
+                    if (event.ordinal() == ordinal) {
+                        type.append(event.content().type());
                     }
                     return false;
                 });

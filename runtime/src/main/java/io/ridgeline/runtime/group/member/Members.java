@@ -46,7 +46,7 @@ public final class Members {
                             .formatted(membersMax));
         }
         long session = random.nextLong() | 1;
-        CallMemory memory = new CallMemory(node.callMemory());
+        CallMemory memory = new CallMemory(node.callMemory(), CallMemory.IS_TRANSLATED.get());
         MemberCall member =
                 new MemberCall(
                         call,
@@ -60,7 +60,8 @@ public final class Members {
                                                             admission.status().getDefinition());
                                             memory.take(
                                                     node.context().partitions().all().size(),
-                                                    selection.heapBytes());
+                                                    selection.heapBytes(),
+                                                    true);
                                             return admission;
                                         }));
         bySession.put(session, member);

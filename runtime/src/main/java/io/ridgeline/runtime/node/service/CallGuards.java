@@ -3,6 +3,7 @@ package io.ridgeline.runtime.node.service;
 import io.grpc.ServerBuilder;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.AccessInterceptor;
+import io.ridgeline.runtime.access.OpenCalls;
 import io.ridgeline.runtime.call.RequestLimiter;
 import io.ridgeline.runtime.call.UnknownMethodRegistry;
 import io.ridgeline.runtime.config.RidgelineConfig;
@@ -27,9 +28,9 @@ final class CallGuards {
     private final AccessControl access;
     private final long messageBytesMax;
     private final RequestLimiter limiter;
-    private final AccessInterceptor accessInterceptor;
+    private final OpenCalls openCalls;
 
-    CallGuards(Node node, AccessControl access) {
+    CallGuards(Node node, AccessControl access, OpenCalls openCalls) {
         this.node = node;
         this.access = access;
         RidgelineConfig config = node.configuration().values();
@@ -39,7 +40,7 @@ final class CallGuards {
                         node.features().memory().share(MemoryUse.REQUESTS),
                         messageBytesMax,
                         config.timings().requestTimeout());
-        accessInterceptor = new AccessInterceptor(access);
+        this.openCalls = openCalls;
     }
 
     long messageBytesMax() {
@@ -49,7 +50,7 @@ final class CallGuards {
     <B extends ServerBuilder<B>> B addTo(B server) {
         // The interceptor that is added last is the first to see a call.
         return server.addStreamTracerFactory(limiter)
-                .intercept(accessInterceptor)
+                .intercept(new AccessInterceptor(access, openCalls))
                 .intercept(limiter)
                 .fallbackHandlerRegistry(new UnknownMethodRegistry());
     }
@@ -70,8 +71,7 @@ final class CallGuards {
             threads.timer("keys").repeat(Duration.ZERO, KEYS_INTERVAL, access::refreshKeys);
         }
         if (access.isEnabled()) {
-            threads.timer("logins")
-                    .repeat(USERS_INTERVAL, USERS_INTERVAL, accessInterceptor::refresh);
+            threads.timer("logins").repeat(USERS_INTERVAL, USERS_INTERVAL, openCalls::refresh);
         }
     }
 }

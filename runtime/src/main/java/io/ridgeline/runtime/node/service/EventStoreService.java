@@ -1,35 +1,33 @@
 package io.ridgeline.runtime.node.service;
 
-import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.BindableService;
-import io.grpc.Context;
-import io.grpc.Deadline;
-import io.grpc.ServerCall;
+import io.grpc.Metadata;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.stub.ServerCalls;
 import io.quarkus.grpc.GrpcService;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetBoundsRequest;
+import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.api.v1.GetEventRequest;
+import io.ridgeline.api.v1.GetEventResponse;
 import io.ridgeline.api.v1.GetRoutingRequest;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadQueryRequest;
+import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.ReportProgressRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
-import io.ridgeline.runtime.append.AppendService;
 import io.ridgeline.runtime.call.ParsingCallHandler;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.layout.Routing;
 import io.ridgeline.runtime.node.Node;
-import io.ridgeline.runtime.read.ReadScope;
-import io.ridgeline.runtime.read.ReadService;
-import io.ridgeline.runtime.subscribe.SubscribeService;
+import io.ridgeline.runtime.read.scan.ScanRequest;
+import io.ridgeline.runtime.store.Store;
+import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.wire.EncodedMessage;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /// The gRPC service for clients.
 ///
@@ -37,18 +35,15 @@ import java.util.concurrent.TimeUnit;
 /// the received bytes, and events are sent as bytes, without protobuf objects in between.
 @GrpcService
 public final class EventStoreService implements BindableService {
-    private static final long YEAR_NANOS = TimeUnit.DAYS.toNanos(365);
+    private static final Metadata.Key<String> LOCAL_ONLY =
+            Metadata.Key.of("ridgeline-local-only", Metadata.ASCII_STRING_MARSHALLER);
 
-    private final AppendService appends;
-    private final ReadService reads;
-    private final SubscribeService subscriptions;
+    private final Stores stores;
     private final NodeContext context;
 
-    EventStoreService(Node node) {
+    EventStoreService(Node node, Stores stores) {
+        this.stores = stores;
         context = node.features().context();
-        subscriptions = node.features().subscriptions();
-        appends = node.features().appends();
-        reads = node.features().reads();
     }
 
     @Override
@@ -56,37 +51,44 @@ public final class EventStoreService implements BindableService {
         DefinitionBuilder definition = new DefinitionBuilder(EventStoreGrpc.getServiceDescriptor());
         definition.bind(
                 EventStoreGrpc.getAppendMethod(),
-                (call, _) -> appends.append(call, callDeadlineNanos()));
-        definition.bind(
-                EventStoreGrpc.getAppendStreamMethod(),
-                (call, _) -> appends.appendStream(call, callDeadlineNanos()));
+                (call, headers) -> new SingleRequestCall.Write(call, store(headers)::append));
         definition.bind(
                 EventStoreGrpc.getAppendAcrossMethod(),
-                ServerCalls.asyncUnaryCall((message, response) ->
-                        appends.appendAcross(message, callDeadlineNanos(), response)));
+                (call, headers) -> new SingleRequestCall.Write(call, store(headers)::appendAcross));
         definition.bind(
                 EventStoreGrpc.getReadStreamMethod(),
-                read(ReadStreamRequest.parser(), reads::readStream));
+                scan(ReadStreamRequest.parser(), ScanRequest::of));
         definition.bind(
                 EventStoreGrpc.getReadPartitionMethod(),
-                read(ReadPartitionRequest.parser(), reads::readPartition));
+                scan(ReadPartitionRequest.parser(), ScanRequest::of));
         definition.bind(
-                EventStoreGrpc.getReadAllMethod(), read(ReadAllRequest.parser(), reads::readAll));
+                EventStoreGrpc.getReadAllMethod(), scan(ReadAllRequest.parser(), ScanRequest::of));
         definition.bind(
                 EventStoreGrpc.getReadQueryMethod(),
-                read(ReadQueryRequest.parser(), reads::readQuery));
+                scan(ReadQueryRequest.parser(), ScanRequest::of));
         definition.bind(
                 EventStoreGrpc.getGetBoundsMethod(),
-                read(GetBoundsRequest.parser(), reads::getBounds));
+                (call, headers) ->
+                        new SingleRequestCall.Read<GetBoundsRequest, GetBoundsResponse>(
+                                call, GetBoundsRequest.parser(), store(headers)::bounds));
         definition.bind(
                 EventStoreGrpc.getGetEventMethod(),
-                read(GetEventRequest.parser(), reads::getEvent));
-        definition.bind(EventStoreGrpc.getShortReadsMethod(), reads::shortReads);
+                (call, headers) ->
+                        new SingleRequestCall.Read<GetEventRequest, GetEventResponse>(
+                                call, GetEventRequest.parser(), store(headers)::event));
         definition.bind(
                 EventStoreGrpc.getSubscribeMethod(),
-                read(
-                        SubscribeRequest.parser(),
-                        (call, scope, _) -> subscriptions.subscribe(call, scope)));
+                (call, headers) ->
+                        new SingleRequestCall.Read<>(
+                                call, SubscribeRequest.parser(), store(headers)::subscribe));
+        // These two batch the requests of a call, with the same checks as a store (decision 63).
+        definition.bind(
+                EventStoreGrpc.getAppendStreamMethod(),
+                (call, _) -> stores.appends().appendStream(call, Stores.callDeadlineNanos()));
+        definition.bind(
+                EventStoreGrpc.getShortReadsMethod(),
+                (call, headers) ->
+                        stores.reads().shortReads(call, headers.containsKey(LOCAL_ONLY)));
         definition.bind(
                 EventStoreGrpc.getGetRoutingMethod(),
                 ParsingCallHandler.unary(
@@ -94,29 +96,20 @@ public final class EventStoreService implements BindableService {
         definition.bind(
                 EventStoreGrpc.getReportProgressMethod(),
                 ParsingCallHandler.unary(
-                        ReportProgressRequest.parser(), subscriptions.open()::onProgress));
+                        ReportProgressRequest.parser(), stores.subscriptions()::onProgress));
         return definition.build();
     }
 
-    private <Q extends MessageLite> ServerCallHandler<byte[], EncodedMessage> read(
-            Parser<Q> parser, ReadMethod<Q> method) {
-        return (call, headers) ->
-                new ParsingCallHandler<>(
-                                parser,
-                                parsed ->
-                                        method.start(
-                                                parsed, reads.scope(headers), callDeadlineNanos()))
-                        .startCall(call, headers);
+    private Store store(Metadata headers) {
+        return stores.ofCurrentCall(false, headers.containsKey(LOCAL_ONLY));
     }
 
-    private interface ReadMethod<Q> {
-        ServerCall.Listener<Q> start(
-                ServerCall<Q, EncodedMessage> call, ReadScope scope, long deadlineNanos);
-    }
-
-    private static long callDeadlineNanos() {
-        Deadline deadline = Context.current().getDeadline();
-        long left = deadline == null ? YEAR_NANOS : deadline.timeRemaining(TimeUnit.NANOSECONDS);
-        return System.nanoTime() + Math.min(left, YEAR_NANOS);
+    private <Q> ServerCallHandler<byte[], EncodedMessage> scan(
+            Parser<Q> parser, Function<Q, ScanRequest> scan) {
+        return (call, headers) -> {
+            Store store = store(headers);
+            return new SingleRequestCall.Read<Q, ReadResponse>(
+                    call, parser, (request, receiver) -> store.read(scan.apply(request), receiver));
+        };
     }
 }

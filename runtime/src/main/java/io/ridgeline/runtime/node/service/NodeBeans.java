@@ -10,21 +10,24 @@ import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
 import io.ridgeline.runtime.access.AccessControl;
-import io.ridgeline.runtime.access.Caller;
+import io.ridgeline.runtime.access.OpenCalls;
 import io.ridgeline.runtime.access.audit.AuditLog;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.erasure.ErasureService;
 import io.ridgeline.runtime.local.LocalApi;
 import io.ridgeline.runtime.memory.MemoryBudget;
+import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.monitoring.Diagnostics;
 import io.ridgeline.runtime.monitoring.MonitoringCalls;
 import io.ridgeline.runtime.monitoring.NodeMetrics;
 import io.ridgeline.runtime.monitoring.NodeMonitor;
 import io.ridgeline.runtime.monitoring.SecurityChecks;
+import io.ridgeline.runtime.node.Features;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.retention.RetentionService;
+import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.thread.Threads;
 import io.smallrye.config.SmallRyeConfig;
 import jakarta.enterprise.event.Observes;
@@ -129,7 +132,7 @@ final class NodeBeans {
         return new LocalApi(
                 () ->
                         services.stream()
-                                .filter(NodeBeans::isOwn)
+                                .filter(NodeBeans::isCommandService)
                                 .map(service -> ServerInterceptors.intercept(service, clusterId))
                                 .toList(),
                 guards::addTo,
@@ -137,19 +140,42 @@ final class NodeBeans {
     }
 
     /// The other services are fronts themselves, or belong to Quarkus.
-    private static boolean isOwn(BindableService service) {
-        return service.getClass().getPackageName().equals(NodeBeans.class.getPackageName());
+    private static boolean isCommandService(BindableService service) {
+        return !(service instanceof EventStoreService)
+                && service.getClass().getPackageName().equals(NodeBeans.class.getPackageName());
     }
 
     @Produces
     @Singleton
-    RetentionService retention(Node node, LocalApi local) {
+    OpenCalls openCalls(AccessControl access) {
+        return new OpenCalls(access);
+    }
+
+    @Produces
+    @Singleton
+    Stores stores(
+            Node node, RetentionService retention, AccessControl access, OpenCalls openCalls) {
+        Features features = node.features();
+        return new Stores(
+                features.appends(),
+                retention,
+                features.reads(),
+                features.subscriptions(),
+                access,
+                openCalls,
+                features.unreadResponses(),
+                features.memory().share(MemoryUse.SUBSCRIPTIONS));
+    }
+
+    @Produces
+    @Singleton
+    RetentionService retention(Node node) {
         return new RetentionService(
                 node.features().context(),
                 node.features().reads(),
                 node.features().appends(),
                 node.configuration().values().retention(),
-                () -> local.channel(Caller.NODE),
+                node.features().groups(),
                 () ->
                         Optional.ofNullable(node.running())
                                 .orElseThrow(() -> new RefusedException(Refusal.starting()))

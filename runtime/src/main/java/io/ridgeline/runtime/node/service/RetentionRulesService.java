@@ -17,14 +17,17 @@ import io.ridgeline.api.v1.SetStreamMetadataRequest;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.access.audit.AuditLog;
 import io.ridgeline.runtime.retention.RetentionService;
+import io.ridgeline.runtime.store.Stores;
 
 /// The gRPC service for the rules of retention.
 @GrpcService
 public final class RetentionRulesService extends RetentionGrpc.RetentionImplBase {
     private final RetentionService retention;
+    private final Stores stores;
     private final AuditLog audit;
 
-    RetentionRulesService(RetentionService retention, AuditLog audit) {
+    RetentionRulesService(RetentionService retention, Stores stores, AuditLog audit) {
+        this.stores = stores;
         this.retention = retention;
         this.audit = audit;
     }
@@ -59,6 +62,6 @@ public final class RetentionRulesService extends RetentionGrpc.RetentionImplBase
     @Override
     public void setStreamMetadata(
             SetStreamMetadataRequest request, StreamObserver<AppendResponse> observer) {
-        answer(observer, () -> retention.setMetadata(request, CallAccess.current()));
+        answer(observer, () -> stores.ofCurrentCall(false, false).setMetadata(request));
     }
 }

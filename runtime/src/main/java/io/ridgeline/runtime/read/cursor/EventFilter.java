@@ -108,7 +108,7 @@ public final class EventFilter {
 
     /// {@return whether an event is the notice of an erasure, and the filter does not ask for
     /// those}
-    boolean hides(Events event) {
+    public boolean hides(Events event) {
         return !wantsNotices && NoticeStreams.contains(event.stream());
     }
 

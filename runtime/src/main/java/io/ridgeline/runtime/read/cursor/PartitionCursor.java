@@ -12,6 +12,7 @@ import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.KeyHashes;
+import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -34,9 +35,10 @@ public final class PartitionCursor {
     /// The log in the history in which the position was checked.
     private final ConfirmedLog start;
 
-    private final EventWriter writer;
-
     private long next;
+
+    /// Whether events were omitted since the last one that was delivered.
+    private boolean isAfterGap;
 
     /// If this is not -1, the cursor starts at the first event of the stream after this sequence.
     /// The version of that event is not known yet.
@@ -60,7 +62,6 @@ public final class PartitionCursor {
         this.direction = direction;
         this.next = next;
         this.start = ConfirmedLog.published(partition);
-        this.writer = new EventWriter(partition.id(), history());
     }
 
     /// {@return a forward cursor that starts after a sequence of the partition}
@@ -91,9 +92,7 @@ public final class PartitionCursor {
         PartitionCursor cursor =
                 new PartitionCursor(following, stream, direction, stream == null ? 0 : next);
         cursor.query = query == null ? null : query.fromStart();
-        if (writer.isAfterGap()) {
-            cursor.writer.onGap();
-        }
+        cursor.isAfterGap = isAfterGap;
         return cursor;
     }
 
@@ -136,9 +135,32 @@ public final class PartitionCursor {
         return stream == null ? "" : stream.partitionKey();
     }
 
-    /// {@return the writer for the events of this cursor}
-    public EventWriter writer() {
-        return writer;
+    /// Notes that events were omitted.
+    public void onGap() {
+        isAfterGap = true;
+    }
+
+    /// {@return whether events were omitted since the last call of [#toStored]}
+    public boolean isAfterGap() {
+        return isAfterGap;
+    }
+
+    /// {@return an event of this cursor for its reader}
+    public StoredEvent toStored(Transaction transaction, Events event) {
+        StoredEvent stored =
+                new StoredEvent(partition.id(), history(), transaction, event, isAfterGap);
+        isAfterGap = false;
+        return stored;
+    }
+
+    /// {@return the sequence after which a new forward cursor begins; −1 if it begins at a version}
+    public long sequenceBefore() {
+        return stream == null ? next - 1 : afterSequence;
+    }
+
+    /// Moves a forward cursor over a whole partition behind a sequence.
+    public void skipTo(long sequence) {
+        next = sequence + 1;
     }
 
     public Partition partition() {
@@ -239,7 +261,7 @@ public final class PartitionCursor {
                 return false;
             }
             next = hidden.firstVersion(key);
-            writer.onGap();
+            onGap();
         }
         if (direction == Direction.BACKWARD) {
             return readEntries(log.stream(key, next, direction, bytesMax), hidden, sink);
@@ -261,7 +283,7 @@ public final class PartitionCursor {
                 (shown, event) -> sink.accept(partition, shown, event);
         BooleanSupplier skipGap =
                 () -> {
-                    writer.onGap();
+                    onGap();
                     return true;
                 };
         EventSink remaining =

@@ -27,9 +27,9 @@ import java.util.function.Function;
 
 /// The log of one partition, local or fetched, in one history and up to one confirmed index.
 ///
-/// A storage answers from whatever it has, so a log that is being rebuilt looks empty or short.
-/// Each query here returns a complete result, or throws [RefusedException]: if the replica is not
-/// readable, was recovered, or has lost entries up to the index (decision 61).
+/// A storage answers from the entries that it has, so a log that is being rebuilt looks empty or
+/// short. Each query here returns a complete result, or throws [RefusedException]: if the replica
+/// is not readable, was recovered, or has lost entries up to the index (decision 61).
 ///
 /// The queries are those of [LogReader]. They may block, and throw `StorageException`. Thread-safe.
 public final class ConfirmedLog {

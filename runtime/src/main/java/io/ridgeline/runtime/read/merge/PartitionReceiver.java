@@ -2,7 +2,6 @@ package io.ridgeline.runtime.read.merge;
 
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
-import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
@@ -14,9 +13,7 @@ public interface PartitionReceiver {
     PartitionCursor cursor();
 
     /// {@return the position up to which the partition may be read now}
-    default ReadIndex.UpTo end() {
-        return ReadIndex.UpTo.of(ConfirmedLog.readableState(cursor().partition()));
-    }
+    ReadIndex.UpTo end();
 
     /// The merge has passed all events up to this one. Called before [#accept].
     default void onPassed(long sequence) {}

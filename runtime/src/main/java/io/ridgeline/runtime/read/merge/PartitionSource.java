@@ -98,7 +98,7 @@ final class PartitionSource implements MergeSource {
 
     @Override
     public void onGap() {
-        cursor.writer().onGap();
+        cursor.onGap();
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.ridgeline.runtime.read.position;
 
 import io.ridgeline.runtime.read.log.ConfirmedLog;
-import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.StreamKey;
 import java.util.List;
@@ -41,15 +40,6 @@ public record KeyPartitions(List<Partition> all) {
                 .mapToLong(partition -> logOf(partition, ownerIndex).firstVersion(stream))
                 .max()
                 .orElseThrow();
-    }
-
-    /// {@return the position up to which one of the partitions is read}
-    ///
-    /// @throws RefusedException if it is an ancestor that cannot be read at the moment
-    public ReadIndex.UpTo endOf(Partition partition, ReadIndex.UpTo ofOwner) {
-        return partition.equals(owner())
-                ? ofOwner
-                : ReadIndex.UpTo.of(ConfirmedLog.readableState(partition));
     }
 
     /// {@return the log of one of the partitions}

@@ -20,6 +20,7 @@ import io.ridgeline.engine.request.StreamVersions;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.RecordedEventWriter;
+import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Ordinals;
@@ -154,8 +155,10 @@ class WireProperties {
             ReadResponse.Builder expected = ReadResponse.newBuilder();
             Events at = stored.events();
             while (at.next()) {
-                RecordedEventWriter.write(read, 1, partition, 0, stored, at, false);
-                RecordedEventWriter.write(followed, 1, partition, 0, stored, at, false);
+                RecordedEventWriter.write(
+                        read, 1, new StoredEvent(partition, 0, stored, at, false));
+                RecordedEventWriter.write(
+                        followed, 1, new StoredEvent(partition, 0, stored, at, false));
                 NewEvent event = message.getAppends(i).getEvents(at.place());
                 expected.addEvents(expected(event, stored, at, partition));
             }

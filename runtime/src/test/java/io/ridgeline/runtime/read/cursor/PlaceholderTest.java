@@ -15,6 +15,7 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.QuietLoop;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.RecordedEventWriter;
+import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.NewEvent;
@@ -95,7 +96,9 @@ class PlaceholderTest {
     private boolean receive(Transaction in, Events event) {
         ProtoOutput out = new ProtoOutput(100);
         RecordedEventWriter.write(
-                out, 1, partition.id(), partition.published().history(), in, event, false);
+                out,
+                1,
+                new StoredEvent(partition.id(), partition.published().history(), in, event, false));
         try {
             received.addAll(
                     io.ridgeline.api.v1.ReadResponse.parseFrom(out.toByteArray()).getEventsList());

@@ -1,7 +1,5 @@
 package io.ridgeline.runtime.append;
 
-import io.grpc.stub.StreamObserver;
-import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.transaction.MultiKeyTransaction;
@@ -26,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// An `AppendAcross` call.
-final class AppendAcrossCall {
+/// A transaction with several partition keys.
+final class AppendAcross {
     /// The request, the parts with their tags, and the part that is on its way.
     private static final int COPIES_IN_MEMORY = 3;
 
@@ -35,62 +33,45 @@ final class AppendAcrossCall {
     private final NodeContext context;
     private final AdmissionControl admission;
     private final DriverHost driver;
-    private final StreamObserver<EncodedMessage> response;
-    private final CallAccess access = CallAccess.current();
+    private final CallAccess access;
 
-    AppendAcrossCall(
+    AppendAcross(
             AppendDependencies dependencies,
             NodeContext context,
             AdmissionControl admission,
             DriverHost driver,
-            StreamObserver<EncodedMessage> response) {
+            CallAccess access) {
         this.dependencies = dependencies;
         this.context = context;
         this.admission = admission;
         this.driver = driver;
-        this.response = response;
+        this.access = access;
     }
 
-    void start(byte[] message, long callDeadlineNanos) {
+    CompletableFuture<EncodedMessage> start(byte[] message, long callDeadlineNanos) {
+        AppendRequestParser.ParsedParts request;
         try {
-            AppendRequestParser.ParsedParts request =
+            request =
                     AppendRequestParser.parseParts(
                             message, dependencies.limits(), System.currentTimeMillis() * 1_000);
-            if (dependencies.check().isNeeded(request.parts())) {
-                validate(request, callDeadlineNanos);
-            } else {
-                start(request, callDeadlineNanos);
-            }
         } catch (MalformedProtoException e) {
-            refuse(Refusal.invalid("message", "is not an AppendAcrossRequest: " + e.getMessage()));
-        } catch (RefusedException e) {
-            refuse(e.refusal());
+            throw RefusedException.invalid(
+                    "message", "is not an AppendAcrossRequest: " + e.getMessage());
         }
-    }
-
-    private void validate(AppendRequestParser.ParsedParts request, long callDeadlineNanos) {
-        CompletableFuture<?> _ =
-                dependencies
+        long timeoutMillis = request.timeoutMillis();
+        return dependencies.check().isNeeded(request.parts())
+                ? dependencies
                         .check()
                         .check(request.parts())
-                        .thenAccept(checked ->
+                        .thenCompose(checked ->
                                 start(
-                                        new AppendRequestParser.ParsedParts(
-                                                checked, request.timeoutMillis()),
+                                        new AppendRequestParser.ParsedParts(checked, timeoutMillis),
                                         callDeadlineNanos))
-                        .whenComplete((_, failure) -> {
-                            if (failure != null) {
-                                refuse(
-                                        failure.getCause() instanceof RefusedException refused
-                                                ? refused.refusal()
-                                                : Refusal.of(
-                                                        ErrorCode.INTERNAL,
-                                                        "internal error: " + failure));
-                            }
-                        });
+                : start(request, callDeadlineNanos);
     }
 
-    private void start(AppendRequestParser.ParsedParts request, long callDeadlineNanos) {
+    private CompletableFuture<EncodedMessage> start(
+            AppendRequestParser.ParsedParts request, long callDeadlineNanos) {
         List<Part> parts = new ArrayList<>();
         for (ParsedAppend part : request.parts()) {
             if (part.refusal() != null) {
@@ -109,8 +90,7 @@ final class AppendAcrossCall {
         try {
             transaction = new MultiKeyTransaction(parts);
         } catch (IllegalArgumentException e) {
-            refuse(Refusal.invalid("parts", String.valueOf(e.getMessage())));
-            return;
+            throw RefusedException.invalid("parts", String.valueOf(e.getMessage()));
         }
         int bytes = COPIES_IN_MEMORY * request.parts().stream().mapToInt(ParsedAppend::bytes).sum();
         if (!admission.tryAcquire(bytes)) {
@@ -125,18 +105,16 @@ final class AppendAcrossCall {
                         TimeUnit.MILLISECONDS.toNanos(request.timeoutMillis()),
                         (callDeadlineNanos - now) / 10 * 9);
         List<String> keys = parts.stream().map(Part::key).toList();
-        driver.start(
-                transaction,
-                now + timeoutNanos,
-                result -> {
-                    admission.release(1, bytes);
-                    switch (result) {
-                        case TransactionResult.Committed committed ->
-                                answer(keys, committed.byKey());
-                        case TransactionResult.Failed failed ->
-                                refuse(refusalOf(failed.reason(), request.parts()));
-                    }
-                });
+        CompletableFuture<TransactionResult> outcome = new CompletableFuture<>();
+        driver.start(transaction, now + timeoutNanos, outcome::complete);
+        return outcome.thenApply(result -> {
+            admission.release(1, bytes);
+            return switch (result) {
+                case TransactionResult.Committed committed -> response(keys, committed.byKey());
+                case TransactionResult.Failed failed ->
+                        throw new RefusedException(refusalOf(failed.reason(), request.parts()));
+            };
+        });
     }
 
     private Refusal refusalOf(AppendResult reason, List<ParsedAppend> parts) {
@@ -147,17 +125,12 @@ final class AppendAcrossCall {
                 .orElseGet(() -> AppendRefusals.of(reason, dependencies.addresses()));
     }
 
-    private void answer(List<String> keys, Map<String, AppendResult.Appended> byKey) {
+    private EncodedMessage response(List<String> keys, Map<String, AppendResult.Appended> byKey) {
         ProtoOutput out = new ProtoOutput(256);
         AppendResponseWriter.writeParts(
                 out,
                 keys.stream().map(key -> Optional.ofNullable(byKey.get(key))).toList(),
                 context.partitions().clusterId());
-        response.onNext(out.toMessage());
-        response.onCompleted();
-    }
-
-    private void refuse(Refusal refusal) {
-        response.onError(refusal.toException());
+        return out.toMessage();
     }
 }

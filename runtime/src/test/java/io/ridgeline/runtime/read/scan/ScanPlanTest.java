@@ -1,4 +1,4 @@
-package io.ridgeline.runtime.read;
+package io.ridgeline.runtime.read.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -35,8 +35,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// The planner of node `a`. Partitions 0 and 1 have replicas only on node `b`.
-class ReadPlannerTest {
+/// The plans of node `a`. Partitions 0 and 1 have replicas only on node `b`.
+class ScanPlanTest {
     private static final PartitionId FIRST = new PartitionId(0);
     private static final PartitionId SECOND = new PartitionId(1);
     private static final List<NodeId> REPLICAS = List.of(new NodeId("b"));
@@ -50,7 +50,6 @@ class ReadPlannerTest {
                     slot -> slot % 2 == 0 ? FIRST : SECOND);
     private final LocalPartitions local = new LocalPartitions(QuietLoop.context(partitions));
     private final Positions positions = new Positions(local);
-    private final ReadPlanner planner = new ReadPlanner(local);
 
     private static PartitionPosition at(int partition, int history, long sequence) {
         return PartitionPosition.newBuilder()
@@ -69,7 +68,9 @@ class ReadPlannerTest {
 
     @Test
     void aReadOfAPartitionWithoutALocalReplicaIsRefusedWithTheAddressesOfItsReplicas() {
-        assertThatThrownBy(() -> planner.plan(ReadPartitionRequest.getDefaultInstance()))
+        assertThatThrownBy(() ->
+                        ScanPlan.of(
+                                ScanRequest.of(ReadPartitionRequest.getDefaultInstance()), local))
                 .isInstanceOfSatisfying(
                         RefusedException.class,
                         refused -> {
@@ -168,7 +169,7 @@ class ReadPlannerTest {
     void aStreamMustHaveAName() {
         assertRefused(
                 ErrorCode.INVALID_REQUEST,
-                () -> planner.plan(ReadStreamRequest.getDefaultInstance()));
+                () -> ScanPlan.of(ScanRequest.of(ReadStreamRequest.getDefaultInstance()), local));
     }
 
     @Test

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Context;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.quarkus.test.common.QuarkusTestResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.ridgeline.api.v1.AppendRequest;
+import io.ridgeline.api.v1.AppendResponse;
+import io.ridgeline.api.v1.Direction;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.Filter;
@@ -19,35 +22,44 @@ import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.runtime.access.Caller;
 import io.ridgeline.runtime.access.Credentials;
-import io.ridgeline.runtime.local.LocalApi;
+import io.ridgeline.runtime.call.UnaryResponses;
+import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.store.Store;
+import io.ridgeline.runtime.store.Stores;
+import io.ridgeline.runtime.wire.StoredEvent;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The calls that fronts make within the process, and the features of the store that they rely on.
+/// The door of the fronts, and the features of the node that they rely on.
 @QuarkusTest
 @QuarkusTestResource(TestNode.class)
-class LocalApiTest {
+class StoreTest {
     private final String stream = "local" + UUID.randomUUID();
-    @Inject LocalApi local;
+    private final ManagedChannel channel = TestNode.channel();
+
+    @Inject Stores stores;
     @Inject Node node;
 
     private EventStoreGrpc.EventStoreBlockingStub store() {
-        return EventStoreGrpc.newBlockingStub(
-                        local.channel(new Caller(new Credentials("", null), "test")))
-                .withDeadlineAfter(60, TimeUnit.SECONDS);
+        return EventStoreGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
     }
 
     private List<RecordedEvent> read(ReadStreamRequest.Builder request) {
@@ -57,28 +69,92 @@ class LocalApiTest {
         return events;
     }
 
+    @AfterEach
+    void close() {
+        channel.shutdownNow();
+    }
+
+    private Store door() {
+        return stores.logIn(new Caller(new Credentials("", null), "test"));
+    }
+
     @Test
-    void pagesThatWaitForTheirCallerKeepTheirContent() throws Exception {
-        List<String> written =
-                IntStream.range(0, 600).mapToObj(i -> (i + " ").repeat(1_000)).toList();
+    void appendsKeepTheirOrderAlthoughNoneWaitsForAnother() throws Exception {
+        Store door = door();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            threads.submit(() ->
-                            written.forEach(data ->
-                                    store().append(
-                                                    Requests.append(
-                                                            Requests.event(
-                                                                    stream,
-                                                                    UUID.randomUUID(),
-                                                                    data)))))
-                    .get();
+            List<CompletableFuture<AppendResponse>> results =
+                    threads.submit(() ->
+                                    IntStream.range(0, 200)
+                                            .mapToObj(_ -> door.append(Requests.append(stream)))
+                                            .toList())
+                            .get();
+
+            assertThat(results)
+                    .map(result -> result.join().getStreams(0).getFirstVersion())
+                    .isEqualTo(LongStream.range(0, 200).boxed().toList());
         }
+    }
+
+    @Test
+    void aRefusedAppendHoldsUpNoOther() {
+        Store door = door();
+        CompletableFuture<?> malformed = door.append(new byte[] {-1});
+        CompletableFuture<?> stale =
+                door.append(
+                        Requests.append(stream).toBuilder()
+                                .addConditions(Requests.exactly(stream, 3))
+                                .build());
+        door.append(Requests.append(stream)).join();
 
         assertThat(
-                        read(ReadStreamRequest.newBuilder().setStream(stream)).stream()
-                                .map(event -> event.getData().toStringUtf8())
-                                .toList()
-                                .equals(written))
-                .isTrue();
+                        Stream.of(malformed, stale)
+                                .map(result ->
+                                        result.handle((_, failure) ->
+                                                        UnaryResponses.refusal(failure).code())
+                                                .join()))
+                .containsExactly(ErrorCode.INVALID_REQUEST, ErrorCode.VERSION_CONFLICT);
+    }
+
+    @Test
+    void aReadGivesItsMemoryBack() {
+        ScanRequest last =
+                ScanRequest.of(
+                        ReadStreamRequest.newBuilder()
+                                .setStream(stream)
+                                .setDirection(Direction.BACKWARD)
+                                .setLimit(1)
+                                .build());
+        assertThat(door().first(last, StoredEvent::ordinal).join()).isEmpty();
+        long ordinal = store().append(Requests.append(stream)).getLastOrdinal();
+
+        assertThat(door().first(last, StoredEvent::ordinal).join()).contains(ordinal);
+        await().until(() -> stores.callMemory().usedBytes() == 0);
+    }
+
+    @Test
+    void readsHaveMemoryThatSubscriptionsCannotTake() {
+        MemoryShare memory = stores.callMemory();
+        await().until(() -> memory.usedBytes() == 0);
+        long ofSubscribers = memory.limitBytes() / 16 * 15;
+        store().append(Requests.append(stream));
+        SubscribeRequest subscription =
+                SubscribeRequest.newBuilder()
+                        .setStream(SubscribeRequest.StreamSource.newBuilder().setStream(stream))
+                        .build();
+        memory.take(ofSubscribers);
+        try {
+            assertThatThrownBy(() -> store().subscribe(subscription).next())
+                    .hasMessageContainingAll(
+                            "RESOURCE_EXHAUSTED", "no memory for another subscription");
+            assertThat(read(ReadStreamRequest.newBuilder().setStream(stream))).hasSize(1);
+
+            memory.take(memory.limitBytes());
+            assertThatThrownBy(() -> read(ReadStreamRequest.newBuilder().setStream(stream)))
+                    .hasMessageContainingAll("RESOURCE_EXHAUSTED", "no memory for another read");
+            store().append(Requests.append(stream));
+        } finally {
+            memory.release(memory.usedBytes());
+        }
     }
 
     @Test
@@ -135,7 +211,7 @@ class LocalApiTest {
         }
 
         assertThat(ordinals).containsExactly(wanted);
-        await().until(() -> node.features().subscriptions().open().count() == 0);
+        await().until(() -> node.features().subscriptions().count() == 0);
     }
 
     @Test

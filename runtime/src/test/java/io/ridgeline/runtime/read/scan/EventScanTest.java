@@ -1,0 +1,187 @@
+package io.ridgeline.runtime.read.scan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.Filter;
+import io.ridgeline.api.v1.OrderStart;
+import io.ridgeline.api.v1.PartitionPosition;
+import io.ridgeline.api.v1.Position;
+import io.ridgeline.engine.order.LogMerge;
+import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.access.TestConfig;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.read.cursor.EventFilter;
+import io.ridgeline.runtime.read.log.FakeReplica;
+import io.ridgeline.runtime.read.log.FakeReplica.Fault;
+import io.ridgeline.runtime.read.merge.MergeBuffers;
+import io.ridgeline.runtime.read.merge.MergeContext;
+import io.ridgeline.runtime.read.position.LocalPartitions;
+import io.ridgeline.runtime.read.position.ReadIndexes;
+import io.ridgeline.runtime.read.scan.ScanRequest.Source;
+import io.ridgeline.runtime.read.scan.ScanRequest.Start;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.remote.RemoteNodes;
+import io.ridgeline.runtime.remote.RemoteSettings;
+import io.ridgeline.runtime.shard.PartitionTable;
+import io.ridgeline.runtime.shard.QuietLoop;
+import io.ridgeline.runtime.thread.NodeThreads;
+import io.ridgeline.runtime.time.NodeTime;
+import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.event.Query;
+import io.ridgeline.spi.storage.Direction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Every kind of scan gives all its events or an error, if its replica is rebuilt or recovered
+/// between two pages. `ScanContractTest` of the server does the same for splits, trims and
+/// erasures.
+class EventScanTest {
+    private static final ScanRequest.End NOW =
+            new ScanRequest.End(false, "", Position.getDefaultInstance());
+
+    static Stream<ScanRequest> requests() {
+        List<ScanRequest> requests = new ArrayList<>();
+        for (Source source :
+                List.of(
+                        new Source.OfStream(FakeReplica.STREAM),
+                        new Source.OfKey("s", Query.ALL),
+                        new Source.OfPartition(0),
+                        new Source.Merged(List.of(), OrderStart.getDefaultInstance(), false))) {
+            for (Filter filter :
+                    List.of(
+                            Filter.getDefaultInstance(),
+                            Filter.newBuilder().addTypes("T").build())) {
+                Supplier<EventFilter> compiled = () -> EventFilter.of(filter);
+                requests.add(ScanRequest.endless(source, new Start.At(0), compiled));
+                requests.add(
+                        new ScanRequest(
+                                source,
+                                new Start.At(0),
+                                Direction.FORWARD,
+                                compiled,
+                                Long.MAX_VALUE,
+                                NOW));
+                if (!(source instanceof Source.OfKey)) {
+                    requests.add(
+                            new ScanRequest(
+                                    source,
+                                    new Start.At(Long.MAX_VALUE),
+                                    Direction.BACKWARD,
+                                    compiled,
+                                    Long.MAX_VALUE,
+                                    NOW));
+                }
+            }
+        }
+        return requests.stream();
+    }
+
+    @ParameterizedTest
+    @MethodSource("requests")
+    void noScanEndsEarlyAfterAFault(ScanRequest request) {
+        for (Fault fault : Fault.values()) {
+            Reader reader = new Reader(request);
+            fault.strike(reader.replica);
+
+            if (request.end() == null && fault.isReadableAfterwards()) {
+                // A subscription follows the new log, and waits for the rest of it.
+                reader.readRest();
+                reader.replica.fill(0, FakeReplica.EVENTS);
+                assertThat(reader.readRest()).as("%s", fault).isEqualTo(all(request));
+            } else {
+                assertThatThrownBy(reader::readRest, "%s", fault)
+                        .isInstanceOfSatisfying(
+                                RefusedException.class,
+                                e -> assertThat(e.refusal().code()).isEqualTo(ErrorCode.NOT_READY));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("requests")
+    void everyScanContinuesInALogThatWasRebuilt(ScanRequest request) {
+        Reader reader = new Reader(request);
+        reader.replica.delete();
+        reader.replica.fill(0, FakeReplica.EVENTS);
+
+        assertThat(reader.readRest()).isEqualTo(all(request));
+    }
+
+    @Test
+    void aPositionStaysInTheHistoryInWhichItWasRead() {
+        Reader reader = new Reader(requests().findFirst().orElseThrow());
+        Fault.RECOVERED.strike(reader.replica);
+
+        assertThat(reader.scan.reportPosition())
+                .containsExactly(PartitionPosition.getDefaultInstance());
+    }
+
+    private static List<Long> all(ScanRequest request) {
+        List<Long> all = LongStream.range(0, FakeReplica.EVENTS).boxed().toList();
+        return request.direction() == Direction.FORWARD ? all : all.reversed();
+    }
+
+    /// A scan that has delivered its first event.
+    private static final class Reader {
+        final FakeReplica replica = new FakeReplica();
+        final List<Long> sequences = new ArrayList<>();
+        final EventScan scan;
+
+        Reader(ScanRequest request) {
+            PartitionTable table =
+                    new PartitionTable(
+                            QuietLoop.CLUSTER,
+                            List.of(replica.partition),
+                            _ -> replica.partition.id());
+            NodeContext node = QuietLoop.context(table);
+            MergeContext merges =
+                    new MergeContext(
+                            new LocalPartitions(node),
+                            NodeTime.of(new NodeId("a"), new NodeThreads()),
+                            new MergeBuffers(new MemoryShare(1 << 20)),
+                            1);
+            ReadIndexes indexes =
+                    new ReadIndexes(
+                            new RemoteNodes(
+                                    RemoteSettings.of(
+                                            TestConfig.config(Map.of()).faultTolerance())),
+                            ReadIndexes::submit,
+                            node.addresses(),
+                            Duration.ZERO);
+            ScanContext context =
+                    new ScanContext(
+                            merges,
+                            indexes,
+                            CallAccess.UNLIMITED,
+                            System.nanoTime(),
+                            () -> {},
+                            null);
+            scan =
+                    Objects.requireNonNull(
+                            new PendingScan(request, context)
+                                    .tryBegin(event -> !sequences.add(event.content().sequence())));
+            assertThat(scan.step(1)).isEqualTo(LogMerge.Pause.YIELDED);
+            assertThat(sequences).hasSize(1);
+        }
+
+        List<Long> readRest() {
+            LogMerge.Pause pause = LogMerge.Pause.YIELDED;
+            while (pause == LogMerge.Pause.YIELDED) {
+                pause = scan.step(1);
+            }
+            return sequences;
+        }
+    }
+}
