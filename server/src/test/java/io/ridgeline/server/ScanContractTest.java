@@ -27,6 +27,7 @@ import io.ridgeline.runtime.read.scan.PendingScan;
 import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.read.scan.ScanRequest.Source;
 import io.ridgeline.runtime.read.scan.ScanRequest.Start;
+import io.ridgeline.runtime.read.scan.ScanSink;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
@@ -34,10 +35,11 @@ import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -198,7 +200,7 @@ class ScanContractTest {
     private final class Reader {
         final ScanRequest request;
         final List<Delivered> delivered = new ArrayList<>();
-        EventScan scan;
+        final EventScan scan;
 
         Reader(ScanRequest request) {
             this.request = request;
@@ -212,17 +214,19 @@ class ScanContractTest {
                                     Long.MAX_VALUE,
                                     () -> {},
                                     null));
-            until(() -> {
-                scan =
-                        pending.tryBegin(event ->
-                                delivered.add(
-                                                new Delivered(
-                                                        event.content().version(),
-                                                        event.content().type()))
-                                        && delivered.size() > 1);
-                return scan != null;
-            });
-            until(() -> {
+            ScanSink sink =
+                    event ->
+                            delivered.add(
+                                            new Delivered(
+                                                    event.content().version(),
+                                                    event.content().type()))
+                                    && delivered.size() > 1;
+            scan =
+                    soon().until(
+                                    () -> Optional.ofNullable(pending.tryBegin(sink)),
+                                    Optional::isPresent)
+                            .orElseThrow();
+            soon().until(() -> {
                 scan.step(1);
                 return !delivered.isEmpty();
             });
@@ -234,7 +238,7 @@ class ScanContractTest {
 
         /// Reads to the end, or else until a version has come.
         void readUpTo(long version) {
-            until(() -> {
+            soon().until(() -> {
                 LogMerge.Pause pause = scan.step(1);
                 while (pause == LogMerge.Pause.YIELDED) {
                     pause = scan.step(1);
@@ -249,12 +253,11 @@ class ScanContractTest {
             return request.direction() == Direction.FORWARD ? versions : versions.reversed();
         }
 
-        private static void until(Callable<Boolean> condition) {
-            await().pollInSameThread()
+        private static ConditionFactory soon() {
+            return await().pollInSameThread()
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(2))
-                    .atMost(Duration.ofSeconds(30))
-                    .until(condition);
+                    .atMost(Duration.ofSeconds(30));
         }
     }
 }
