@@ -48,6 +48,7 @@
     <module>plugins/schema-protobuf</module>
     <module>runtime</module>
     <module>deployment</module>
+    <module>fronts/support</module>
     <module>fronts/console</module>
     <module>fronts/kurrentdb</module>
     <module>fronts/http</module>
@@ -359,6 +360,11 @@
       <dependency>
         <groupId>io.ridgeline</groupId>
         <artifactId>ridgeline-deployment</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ridgeline</groupId>
+        <artifactId>ridgeline-front-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -26,6 +26,10 @@
       <artifactId>ridgeline-admin</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-front-support</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>lit-html</artifactId>
       <scope>runtime</scope>

@@ -25,10 +25,9 @@
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-admin</artifactId>
     </dependency>
-    <!-- For its pool of clients, with which a node lists the streams of partitions that it lacks. -->
     <dependency>
       <groupId>io.ridgeline</groupId>
-      <artifactId>ridgeline-console</artifactId>
+      <artifactId>ridgeline-front-support</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

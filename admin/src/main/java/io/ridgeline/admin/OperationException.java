@@ -6,7 +6,8 @@ import io.ridgeline.client.ErrorCode;
 public final class OperationException extends RuntimeException {
     private final ErrorCode code;
 
-    OperationException(ErrorCode code, String message) {
+    /// Creates an error of any kind.
+    public OperationException(ErrorCode code, String message) {
         super(message);
         this.code = code;
     }

@@ -16,8 +16,9 @@ import java.util.Set;
 /// @param isExported whether the caller has stored the events, so that the replicas are not needed
 ///   to repeat their erasure
 public record UndoneErasures(List<EventKey> events, List<String> unread, boolean isExported) {
-    /// The failures of a read that another attempt may not have.
-    private static final Set<ErrorCode> TRANSIENT =
+    /// The failures that say nothing about the replica. Other temporary errors can last until it
+    /// has rejoined.
+    private static final Set<ErrorCode> UNANSWERED =
             Set.of(
                     ErrorCode.TIMEOUT,
                     ErrorCode.INDETERMINATE,
@@ -33,7 +34,7 @@ public record UndoneErasures(List<EventKey> events, List<String> unread, boolean
             try {
                 found.events.addAll(context.recovery().erasedEvents(partition, node));
             } catch (RidgelineException e) {
-                if (TRANSIENT.contains(e.code())) {
+                if (UNANSWERED.contains(e.code())) {
                     throw OperationException.refused(
                             "nothing was changed: the erasures of %s could not be read (%s); try again"
                                     .formatted(PartitionNumbers.name(partition), e.getMessage()));

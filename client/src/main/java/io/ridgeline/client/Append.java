@@ -3,6 +3,7 @@ package io.ridgeline.client;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.AppendCondition;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendStreamRequest;
@@ -252,7 +253,7 @@ public final class Append {
     /// {@return whether a conflict on the stream can never go away, so that no copy of this
     /// transaction that is still on its way can take effect}
     boolean isLastingConflict(String conflicting, long currentVersion) {
-        if (erasureNotices >= 0 && conflicting.equals("$erased/" + firstStream)) {
+        if (erasureNotices >= 0 && conflicting.equals(ReservedNames.NOTICE_PREFIX + firstStream)) {
             return currentVersion >= erasureNotices;
         }
         Expect expect = conditions.getOrDefault(conflicting, Expect.any());

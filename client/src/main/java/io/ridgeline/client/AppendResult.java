@@ -2,9 +2,9 @@ package io.ridgeline.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.PartitionPosition;
-import io.ridgeline.client.internal.Micros;
 import io.ridgeline.client.internal.OrdinalLayout;
 import java.time.Instant;
 import java.util.List;

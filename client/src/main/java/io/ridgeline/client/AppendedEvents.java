@@ -1,8 +1,8 @@
 package io.ridgeline.client;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.client.internal.OrdinalLayout;
-import io.ridgeline.client.internal.PositionCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +24,7 @@ final class AppendedEvents {
                     OrdinalLayout.ofEvent(result.lastOrdinal(), events.size(), recorded.size());
             var message =
                     io.ridgeline.api.v1.RecordedEvent.newBuilder()
-                            .setId(PositionCodec.encode(event.id()))
+                            .setId(Ids.encode(event.id()))
                             .setStream(stream.stream())
                             .setPartitionKey(stream.partitionKey())
                             .setVersion(firstVersion + recorded.size())

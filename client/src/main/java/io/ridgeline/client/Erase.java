@@ -1,10 +1,9 @@
 package io.ridgeline.client;
 
-import com.google.protobuf.ByteString;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.EraseRequest;
 import io.ridgeline.api.v1.EventKeys;
 import io.ridgeline.client.internal.Utf8;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -42,7 +41,7 @@ public final class Erase {
 
     /// {@return the events with an id, under any partition key}
     public static Erase event(UUID id) {
-        return new Erase(EraseRequest.newBuilder().setEventId(bytes(id)));
+        return new Erase(EraseRequest.newBuilder().setEventId(Ids.encode(id)));
     }
 
     /// {@return exactly these events, of which there may be any number}
@@ -51,16 +50,8 @@ public final class Erase {
         events.forEach(each ->
                 keys.addKeysBuilder()
                         .setPartitionKey(Utf8.checked(each.partitionKey()))
-                        .setId(bytes(each.id())));
+                        .setId(Ids.encode(each.id())));
         return new Erase(EraseRequest.newBuilder().setEvents(keys));
-    }
-
-    private static ByteString bytes(UUID id) {
-        return ByteString.copyFrom(
-                ByteBuffer.allocate(2 * Long.BYTES)
-                        .putLong(id.getMostSignificantBits())
-                        .putLong(id.getLeastSignificantBits())
-                        .array());
     }
 
     /// {@return the same selection as a request with an id} Every repeat of it covers only the

@@ -1,8 +1,8 @@
 package io.ridgeline.client;
 
+import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.NodeErasure;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -60,7 +60,7 @@ public record ErasureReceipt(Instant time, List<NodeState> nodes, List<String> o
             outOfReach.add(0, UNCHECKED_SNAPSHOTS);
         }
         return new ErasureReceipt(
-                Instant.EPOCH.plus(message.getTimeMicros(), ChronoUnit.MICROS),
+                Micros.toInstant(message.getTimeMicros()),
                 message.getNodesList().stream().map(ErasureReceipt::node).toList(),
                 outOfReach);
     }

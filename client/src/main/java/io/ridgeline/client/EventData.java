@@ -1,8 +1,8 @@
 package io.ridgeline.client;
 
+import io.ridgeline.api.forms.Micros;
 import io.ridgeline.client.internal.Utf8;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -179,8 +179,7 @@ public final class EventData {
 
     /// {@return the time at which the event happened; empty if the server sets it}
     public Optional<Instant> created() {
-        return Optional.ofNullable(createdMicros)
-                .map(micros -> Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
+        return Optional.ofNullable(createdMicros).map(Micros::toInstant);
     }
 
     /// {@return the time at which the event happened; null to use the server's time}

@@ -1,11 +1,11 @@
 package io.ridgeline.client;
 
 import com.google.protobuf.TextFormat;
+import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.GroupDefinition;
 import io.ridgeline.api.v1.GroupMemberStatus;
 import io.ridgeline.api.v1.GroupMode;
-import io.ridgeline.client.internal.Micros;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ridgeline.client;
 
-import io.ridgeline.client.internal.Micros;
+import io.ridgeline.api.forms.Micros;
 import java.time.Instant;
 
 /// A stream of a group with an event that has failed too often. Its later events wait.

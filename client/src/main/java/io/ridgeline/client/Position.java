@@ -1,14 +1,12 @@
 package io.ridgeline.client;
 
+import io.ridgeline.api.forms.PositionText;
+import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.QueriedPlaces;
 import java.util.Collections;
-import java.util.HexFormat;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A place in several partitions: what was seen of each. A checkpoint of a subscription, or what a
@@ -27,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 public record Position(@Nullable UUID cluster, SortedMap<Integer, Place> partitions) {
     /// Before the first event of every partition.
     public static final Position START = new Position(null, new TreeMap<>());
-
-    private static final char CLUSTER_END = '/';
-    private static final Pattern OF_KEY = Pattern.compile("k([0-9a-f]{8})@(.*)");
 
     /// Copies the map.
     public Position {
@@ -57,32 +52,14 @@ public record Position(@Nullable UUID cluster, SortedMap<Integer, Place> partiti
     ///
     /// @throws IllegalArgumentException if it is something else
     public static Position parse(String text) {
-        Matcher ofKey = OF_KEY.matcher(text);
-        if (!ofKey.matches()) {
-            return parsePlaces(text);
+        var message = PositionText.parse(text);
+        Position plain = PositionCodec.decode(message);
+        if (plain.partitions.isEmpty() || !message.getPartitions(0).hasKeyHash()) {
+            return plain;
         }
-        Position plain = parsePlaces(ofKey.group(2));
         return new Position(
                 plain.cluster,
-                new QueriedPlaces(plain.partitions, HexFormat.fromHexDigits(ofKey.group(1))));
-    }
-
-    private static Position parsePlaces(String text) {
-        int clusterEnd = text.indexOf(CLUSTER_END);
-        UUID cluster = clusterEnd < 0 ? null : UUID.fromString(text.substring(0, clusterEnd));
-        String list = text.substring(clusterEnd + 1);
-        SortedMap<Integer, Place> places = new TreeMap<>();
-        for (String part : list.isEmpty() ? new String[0] : list.split(",", -1)) {
-            String[] numbers = part.split(":", -1);
-            if (numbers.length != 3) {
-                throw new IllegalArgumentException(
-                        "not a position (CLUSTER/PARTITION:HISTORY:SEQUENCE,…): " + text);
-            }
-            places.put(
-                    Integer.parseUnsignedInt(numbers[0]),
-                    new Place(Integer.parseUnsignedInt(numbers[1]), Long.parseLong(numbers[2])));
-        }
-        return new Position(cluster, places);
+                new QueriedPlaces(plain.partitions, message.getPartitions(0).getKeyHash()));
     }
 
     /// {@return the stable form: the id of the cluster and `/`, if it is known, and then
@@ -90,22 +67,10 @@ public record Position(@Nullable UUID cluster, SortedMap<Integer, Place> partiti
     /// of [Source#key] begins with `k`, a hash of the key and `@`.
     @Override
     public String toString() {
-        StringBuilder out = new StringBuilder();
+        var message = PositionCodec.encode(this).toBuilder();
         if (partitions instanceof QueriedPlaces queried) {
-            out.append('k').append(HexFormat.of().toHexDigits(queried.keyHash())).append('@');
+            message.getPartitionsBuilderList().forEach(each -> each.setKeyHash(queried.keyHash()));
         }
-        if (cluster != null) {
-            out.append(cluster).append(CLUSTER_END);
-        }
-        int begun = out.length();
-        for (Map.Entry<Integer, Place> entry : partitions.entrySet()) {
-            out.append(out.length() == begun ? "" : ",")
-                    .append(Integer.toUnsignedString(entry.getKey()))
-                    .append(':')
-                    .append(Integer.toUnsignedString(entry.getValue().history()))
-                    .append(':')
-                    .append(entry.getValue().sequence());
-        }
-        return out.toString();
+        return PositionText.format(message.build());
     }
 }

@@ -1,5 +1,6 @@
 package io.ridgeline.client;
 
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.EventKeys;
 import io.ridgeline.api.v1.ExportReplicaRequest;
@@ -13,7 +14,6 @@ import io.ridgeline.api.v1.RecoverPartitionResponse;
 import io.ridgeline.api.v1.RejoinPartitionRequest;
 import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.UnaryCalls;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -254,9 +253,7 @@ public final class QuorumRecovery {
                                 node + " runs a release that cannot list its erasures"));
             }
             for (EventKeys.Key each : page.getErased().getKeysList()) {
-                ByteBuffer id = each.getId().asReadOnlyByteBuffer();
-                events.add(
-                        new EventKey(each.getPartitionKey(), new UUID(id.getLong(), id.getLong())));
+                events.add(new EventKey(each.getPartitionKey(), Ids.decode(each.getId())));
             }
             request.setFromSequence(page.getNextSequence());
         } while (request.getFromSequence() > 0);

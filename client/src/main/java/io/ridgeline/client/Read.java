@@ -1,6 +1,7 @@
 package io.ridgeline.client;
 
 import com.google.protobuf.Message;
+import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.Direction;
 import io.ridgeline.api.v1.Filter;
@@ -14,7 +15,6 @@ import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.Feed;
 import io.ridgeline.client.internal.FeedFactory;
-import io.ridgeline.client.internal.Micros;
 import io.ridgeline.client.internal.OrderedPlace;
 import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.Slots;

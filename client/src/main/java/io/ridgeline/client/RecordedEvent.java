@@ -20,11 +20,12 @@ import static io.ridgeline.api.v1.RecordedEvent.VERSION_FIELD_NUMBER;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.ridgeline.api.forms.Micros;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.client.internal.Cursor;
 import io.ridgeline.client.internal.Failure;
-import io.ridgeline.client.internal.Micros;
 import io.ridgeline.client.internal.OrdinalLayout;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -40,9 +41,6 @@ import java.util.UUID;
 /// Keeps the server's message, which can contain other events, too, and decodes values on demand.
 /// To keep a few events for long, [#detach] them.
 public final class RecordedEvent {
-    private static final String SKIPPED = "$skipped";
-    private static final String GIVEN_UP = "$given-up";
-
     private final byte[] message;
     private final int offset;
     private final int length;
@@ -143,7 +141,9 @@ public final class RecordedEvent {
         }
         boolean isNew = cursor.accept(partition, history, sequence, version);
         // The placeholder of a lost event follows the event before it, whatever its ordinal.
-        if (isNew && !((int) type == GIVEN_UP.length() && type().equals(GIVEN_UP))) {
+        if (isNew
+                && !((int) type == ReservedNames.GIVEN_UP_TYPE.length()
+                        && type().equals(ReservedNames.GIVEN_UP_TYPE))) {
             cursor.onOrdinal(ordinal());
         }
         return isNew;
@@ -223,7 +223,8 @@ public final class RecordedEvent {
     ///
     /// @see Operations#skip(RecordedEvent, String)
     public boolean isSkipped() {
-        return (int) index().type == SKIPPED.length() && type().equals(SKIPPED);
+        return (int) index().type == ReservedNames.SKIPPED_TYPE.length()
+                && type().equals(ReservedNames.SKIPPED_TYPE);
     }
 
     /// {@return whether this is the [placeholder][#isSkipped] of an erased event} Its metadata is
@@ -242,7 +243,7 @@ public final class RecordedEvent {
     ///
     /// @see Erasures
     public boolean isErasureNotice() {
-        return type().equals("$erasure");
+        return type().equals(ReservedNames.NOTICE_TYPE);
     }
 
     /// {@return the media type of the data; empty means `application/json`}

@@ -2,6 +2,8 @@ package io.ridgeline.client;
 
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
+import io.ridgeline.api.forms.Ids;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.ListRetentionRulesRequest;
 import io.ridgeline.api.v1.ListRetentionRulesResponse;
@@ -13,7 +15,6 @@ import io.ridgeline.api.v1.SetStreamMetadataRequest;
 import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.NodeSelector;
 import io.ridgeline.client.internal.Nodes;
-import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.UnaryCalls;
 import io.ridgeline.client.internal.Utf8;
 import java.util.List;
@@ -75,13 +76,13 @@ public final class Retention {
     /// @return the new version of the metadata
     /// @throws VersionConflictException if the condition does not hold
     public long setMetadata(String stream, String partitionKey, String json, Expect expect) {
-        String name = "$$" + Utf8.checked(stream);
+        String name = ReservedNames.METADATA_PREFIX + Utf8.checked(stream);
         AppendRequest.Builder append =
                 AppendRequest.newBuilder().setPartitionKey(Utf8.checked(partitionKey));
         append.addEventsBuilder()
-                .setId(PositionCodec.encode(UUID.randomUUID()))
+                .setId(Ids.encode(UUID.randomUUID()))
                 .setStream(name)
-                .setType("$metadata")
+                .setType(ReservedNames.METADATA_TYPE)
                 .setData(ByteString.copyFromUtf8(Utf8.checked(json)));
         if (!(expect instanceof Expect.Any)) {
             append.addConditionsBuilder().setStream(Append.condition(name, expect));

@@ -2,6 +2,7 @@ package io.ridgeline.client;
 
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
+import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.CompatibilityRule;
 import io.ridgeline.api.v1.ListSchemasRequest;
 import io.ridgeline.api.v1.ListSchemasResponse;
@@ -17,7 +18,6 @@ import io.ridgeline.client.internal.Nodes;
 import io.ridgeline.client.internal.UnaryCalls;
 import io.ridgeline.client.internal.Utf8;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -111,7 +111,7 @@ public final class Schemas {
                                 each.getSchemaId(),
                                 each.getFormat(),
                                 each.getMessageName(),
-                                Instant.EPOCH.plus(each.getRegisteredMicros(), ChronoUnit.MICROS)))
+                                Micros.toInstant(each.getRegisteredMicros())))
                 .toList();
     }
 

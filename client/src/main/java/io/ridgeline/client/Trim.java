@@ -1,6 +1,6 @@
 package io.ridgeline.client;
 
-import io.ridgeline.client.internal.PositionCodec;
+import io.ridgeline.api.forms.Ids;
 import java.util.concurrent.CompletableFuture;
 
 /// Deletes the oldest events of a stream for good. Needs the role `trimmer`.
@@ -20,7 +20,7 @@ public final class Trim {
 
     Trim(RidgelineClient client, String stream) {
         request = client.append(stream);
-        message.setStream(stream).setId(PositionCodec.encode(EventIds.next()));
+        message.setStream(stream).setId(Ids.encode(EventIds.next()));
     }
 
     /// Sets the partition key of the stream, which is the stream by default.

@@ -1,11 +1,14 @@
 package io.ridgeline.server;
 
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.runtime.access.UserFile;
 import io.ridgeline.server.command.Arguments;
 import io.ridgeline.server.command.UsageException;
 import java.nio.file.Path;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The command `user add`: adds a user to the file for `ridgeline.auth.users`, and prints the token
@@ -40,7 +43,9 @@ final class UserCommand {
         if (streams == null || streams.strip().equals("*")) {
             return null;
         }
-        return streams.replaceAll("\\*(\\s*(,|$))", "$1");
+        return Stream.of(streams.split(",", -1))
+                .map(each -> Prefixes.withoutStar(each.stripTrailing()))
+                .collect(Collectors.joining(","));
     }
 
     private static void add(

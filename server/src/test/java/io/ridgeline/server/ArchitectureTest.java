@@ -165,6 +165,38 @@ class ArchitectureTest {
                             "io.ridgeline.runtime.group..",
                             "io.ridgeline.runtime.shard..");
 
+    @ArchTest
+    static final ArchRule noFrontDependsOnAnother =
+            layeredArchitecture()
+                    .consideringOnlyDependenciesInLayers()
+                    .layer("http")
+                    .definedBy("io.ridgeline.http..")
+                    .layer("kurrentdb")
+                    .definedBy("io.ridgeline.kurrentdb..")
+                    .layer("console")
+                    .definedBy("io.ridgeline.console..")
+                    .layer("support")
+                    .definedBy("io.ridgeline.front..")
+                    .whereLayer("http")
+                    .mayNotBeAccessedByAnyLayer()
+                    .whereLayer("kurrentdb")
+                    .mayNotBeAccessedByAnyLayer()
+                    .whereLayer("console")
+                    .mayNotBeAccessedByAnyLayer();
+
+    /// Forms that a front shares with the client belong into `io.ridgeline.api.forms`.
+    @ArchTest
+    static final ArchRule noFrontUsesTheInternalsOfTheClient =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(
+                            "io.ridgeline.http..",
+                            "io.ridgeline.kurrentdb..",
+                            "io.ridgeline.console..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.ridgeline.client.internal..");
+
     /// The storage's reader cannot tell a log that is being rebuilt from a short one (decision 61).
     @ArchTest
     static final ArchRule featuresReadLogsOnlyAsConfirmedLogs =

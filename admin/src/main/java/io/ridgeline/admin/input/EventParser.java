@@ -3,6 +3,7 @@ package io.ridgeline.admin.input;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ridgeline.admin.json.JsonText;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Tag;
 import io.ridgeline.client.TransactionTag;
@@ -151,7 +152,7 @@ public final class EventParser extends JsonSource {
     }
 
     private UUID id(String value) {
-        return Uuids.parse(value)
+        return Ids.parse(value)
                 .orElseThrow(() ->
                         wrong(
                                 "id is not a UUID: '%s'. Without an id one is derived from the content;"

@@ -80,6 +80,21 @@ public record Timestamps(@Nullable ZoneId zone, @Nullable Unit unit) {
         }
     }
 
+    /// {@return the time in a request to a node} A request has no options for a zone or a unit, so
+    /// the error names none.
+    ///
+    /// @throws DateTimeException if the text is not a time, or is ambiguous
+    public static Instant parseUnambiguous(String text) {
+        try {
+            return new Timestamps(null, null).parse(text);
+        } catch (DateTimeException e) {
+            throw new DateTimeException(
+                    "'%s' is not a time with a zone, such as 2024-05-31T13:45:40Z or 2024-05-31T15:45:40+02:00"
+                            .formatted(text),
+                    e);
+        }
+    }
+
     /// {@return whether a text is a date, or a date and a time, without a zone or an offset}
     public static boolean lacksZone(String text) {
         Matcher parts = TEXT.matcher(text);

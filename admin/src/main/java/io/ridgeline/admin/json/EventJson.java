@@ -1,9 +1,10 @@
 package io.ridgeline.admin.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.ridgeline.api.forms.Ids;
+import io.ridgeline.api.forms.Micros;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.Tag;
-import io.ridgeline.client.internal.Micros;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -52,9 +53,8 @@ public record EventJson(
 
     /// {@return the JSON of an event of the gRPC API}
     public static EventJson of(io.ridgeline.api.v1.RecordedEvent event) {
-        ByteBuffer id = event.getId().asReadOnlyByteBuffer();
         return new EventJson(
-                new UUID(id.getLong(), id.getLong()),
+                Ids.decode(event.getId()),
                 event.getStream(),
                 event.getPartitionKey().isEmpty() ? event.getStream() : event.getPartitionKey(),
                 event.getVersion(),

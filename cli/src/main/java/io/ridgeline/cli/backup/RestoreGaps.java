@@ -1,5 +1,6 @@
 package io.ridgeline.cli.backup;
 
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.client.EventKey;
@@ -115,7 +116,7 @@ public final class RestoreGaps {
                 hasErased |= event.isErased();
             }
             if ((event.isErased() || plan.erasures().known().isDue(part.partition(), event))
-                    && !transaction.partitionKey().startsWith("$")) {
+                    && !transaction.partitionKey().startsWith(ReservedNames.PREFIX)) {
                 erasedLater.put(
                         new Place(part.partition(), event.sequence()),
                         new EventKey(transaction.partitionKey(), event.id()));

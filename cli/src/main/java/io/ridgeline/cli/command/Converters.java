@@ -1,6 +1,6 @@
 package io.ridgeline.cli.command;
 
-import io.ridgeline.admin.input.Uuids;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.client.Position;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -14,7 +14,7 @@ public final class Converters {
     public static final class Id implements ITypeConverter<String> {
         @Override
         public String convert(String text) {
-            return Uuids.parse(text)
+            return Ids.parse(text)
                     .orElseThrow(() -> new TypeConversionException("'" + text + "' is not a UUID"))
                     .toString();
         }

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.command;
 
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.cli.output.Terminal;
 import java.util.function.Predicate;
 
@@ -9,14 +10,14 @@ import java.util.function.Predicate;
 public record Prefix(String text) {
     /// {@return the beginning, if a last `*` stands for anything}
     public String withoutStar() {
-        return text.endsWith("*") ? text.substring(0, text.length() - 1) : text;
+        return Prefixes.withoutStar(text);
     }
 
     /// {@return the beginning} Names may contain a `*`, so it stays if one of them begins that way.
     ///
     /// @param isInUse whether a name begins with exactly this text
     public String resolve(Predicate<String> isInUse, Terminal terminal) {
-        if (!text.endsWith("*")) {
+        if (!Prefixes.hasStar(text)) {
             return text;
         } else if (isInUse.test(text)) {
             terminal.note(

@@ -1,6 +1,7 @@
 package io.ridgeline.cli.events;
 
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.cli.output.Table;
@@ -70,7 +71,7 @@ public final class IncompleteTransactions {
         times.forEach((transaction, time) ->
                 byTime.computeIfAbsent(time, _ -> new ArrayList<>()).add(transaction));
         try (Stream<RecordedEvent> placeholders =
-                client.read(Source.all()).type("$skipped").stream()) {
+                client.read(Source.all()).type(ReservedNames.SKIPPED_TYPE).stream()) {
             placeholders
                     .filter(RecordedEvent::isErased)
                     .forEach(event ->

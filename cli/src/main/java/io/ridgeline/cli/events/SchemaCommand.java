@@ -1,6 +1,7 @@
 package io.ridgeline.cli.events;
 
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.cli.command.CommonOptions;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.InputFiles;
@@ -284,7 +285,7 @@ public final class SchemaCommand {
         }
 
         private void warnIfMeantAsPrefix(RidgelineClient client, String type) {
-            if (type.endsWith("*")) {
+            if (Prefixes.hasStar(type)) {
                 return;
             }
             List<String> known =

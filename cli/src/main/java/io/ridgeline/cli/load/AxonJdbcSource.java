@@ -3,7 +3,7 @@ package io.ridgeline.cli.load;
 import io.ridgeline.admin.input.EventSource;
 import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.admin.input.InputException;
-import io.ridgeline.admin.input.Uuids;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.cli.command.PostgresUrl;
 import io.ridgeline.client.EventData;
 import java.io.IOException;
@@ -109,8 +109,7 @@ public final class AxonJdbcSource implements EventSource {
         long index = row.getLong("global_index");
         byte[] payload = bytes(row, "payload");
         String identifier = row.getString("event_identifier");
-        Optional<UUID> same =
-                Uuids.parse(identifier).filter(id -> id.toString().equals(identifier));
+        Optional<UUID> same = Ids.parse(identifier).filter(id -> id.toString().equals(identifier));
         EventData event =
                 EventData.of(row.getString("payload_type"), contentType(payload), payload)
                         .withId(

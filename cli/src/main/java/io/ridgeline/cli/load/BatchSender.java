@@ -1,6 +1,7 @@
 package io.ridgeline.cli.load;
 
 import io.ridgeline.admin.input.InputEvent;
+import io.ridgeline.api.forms.ErrorKinds;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Expect;
@@ -29,17 +30,6 @@ final class BatchSender {
     /// A dry run expects this version, so that the server checks everything, and writes nothing.
     private static final Expect IMPOSSIBLE = Expect.version(Long.MAX_VALUE / 2);
 
-    private static final Set<ErrorCode> PASSING =
-            Set.of(
-                    ErrorCode.TIMEOUT,
-                    ErrorCode.INDETERMINATE,
-                    ErrorCode.OVERLOADED,
-                    ErrorCode.NOT_READY,
-                    ErrorCode.NOT_COORDINATOR,
-                    ErrorCode.QUORUM_UNAVAILABLE,
-                    ErrorCode.CIRCUIT_OPEN,
-                    ErrorCode.LOCKED,
-                    ErrorCode.UNAVAILABLE);
     private static final Set<ErrorCode> ABOUT_AN_EVENT =
             Set.of(ErrorCode.INVALID_REQUEST, ErrorCode.TOO_LARGE, ErrorCode.SCHEMA_MISMATCH);
     private static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
@@ -177,7 +167,7 @@ final class BatchSender {
                     .thenCompose(found -> storeMissing(batch, found, failure))
                     .exceptionallyCompose(
                             lookup -> recover(batch, storedBefore, isRepeat, unwrap(lookup)));
-        } else if (PASSING.contains(failure.code())
+        } else if (ErrorKinds.isTemporary(failure.code().name())
                 && (stored.get() > storedBefore
                         || (!isRepeat && failure.outcome() == Outcome.UNKNOWN))) {
             // One try is free, since the first of many can be late just before all others succeed.

@@ -5,6 +5,7 @@ import io.ridgeline.admin.input.EventSource;
 import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.admin.input.InputException;
 import io.ridgeline.admin.input.RepeatedLineCounter;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.EventData;
@@ -40,9 +41,6 @@ public final class Importer {
 
     /// The number of transactions in order that one lookup can show to be imported already.
     private static final int IN_ORDER_TRANSACTIONS_MAX = 256;
-
-    /// The type of the placeholders for events that an operator has hidden.
-    private static final String SKIPPED_TYPE = "$skipped";
 
     private final RidgelineClient client;
     private final String name;
@@ -183,7 +181,7 @@ public final class Importer {
         } else if (InputEvent.isEndType(type)) {
             finishPart();
             versions.addEnd(line);
-        } else if (!type.equals(SKIPPED_TYPE)) {
+        } else if (!type.equals(ReservedNames.SKIPPED_TYPE)) {
             add(line);
         } else if (settings.isExact()) {
             add(placeholders.standIn(line));

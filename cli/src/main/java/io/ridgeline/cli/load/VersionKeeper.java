@@ -3,6 +3,7 @@ package io.ridgeline.cli.load;
 import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.admin.input.InputException;
 import io.ridgeline.admin.input.RepeatedLineCounter;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.ErrorCode;
@@ -251,7 +252,9 @@ final class VersionKeeper implements AutoCloseable {
 
     /// {@return a type, unless the stream is one of metadata, which allows only its own}
     static String typeIn(String stream, String type) {
-        return stream.startsWith("$$") ? "$metadata" : type;
+        return stream.startsWith(ReservedNames.METADATA_PREFIX)
+                ? ReservedNames.METADATA_TYPE
+                : type;
     }
 
     private boolean isPlaceholder(Name name, long version) {

@@ -1,14 +1,13 @@
 package io.ridgeline.client.internal;
 
-import com.google.protobuf.ByteString;
 import io.netty.channel.EventLoop;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import io.ridgeline.client.Position;
-import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,11 +55,9 @@ public record EventLookup(
     }
 
     private CompletableFuture<Optional<RecordedEvent>> search(UUID id, String partitionKey) {
-        ByteBuffer bytes = ByteBuffer.allocate(16);
-        bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).flip();
         GetEventRequest request =
                 GetEventRequest.newBuilder()
-                        .setId(ByteString.copyFrom(bytes))
+                        .setId(Ids.encode(id))
                         .setPartitionKey(partitionKey)
                         .setVisible(PositionCodec.encode(visible(partitionKey)))
                         .build();

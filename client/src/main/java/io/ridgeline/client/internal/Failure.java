@@ -6,6 +6,7 @@ import com.google.rpc.ErrorInfo;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
+import io.ridgeline.api.forms.ErrorKinds;
 import io.ridgeline.api.v1.Error;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
@@ -224,29 +225,16 @@ public record Failure(
 
     /// {@return whether the same request may succeed later, here or at another node}
     boolean isTransient() {
-        return switch (code) {
-            case NOT_COORDINATOR,
-                    LOCKED,
-                    ASSIGNMENT_LOST,
-                    NOT_REPLICA,
-                    QUORUM_UNAVAILABLE,
-                    OVERLOADED,
-                    TIMEOUT,
-                    INDETERMINATE,
-                    NOT_READY,
-                    CIRCUIT_OPEN,
-                    WRONG_CLUSTER,
-                    UNAVAILABLE ->
-                    true;
-            default -> false;
-        };
+        // The client gets past these two by joining again, or by choosing another node.
+        return ErrorKinds.isTemporary(code.name())
+                || code == ErrorCode.ASSIGNMENT_LOST
+                || code == ErrorCode.WRONG_CLUSTER;
     }
 
     /// {@return whether the attempt that a server answered with this code may have taken effect}
     private static Outcome outcomeOfAttempt(ErrorCode code) {
-        return switch (code) {
-            case TIMEOUT, INDETERMINATE, INTERNAL, UNRECOGNIZED -> Outcome.UNKNOWN;
-            default -> Outcome.NOTHING_HAPPENED;
-        };
+        return ErrorKinds.hasUnknownOutcome(code.name())
+                ? Outcome.UNKNOWN
+                : Outcome.NOTHING_HAPPENED;
     }
 }

@@ -1,5 +1,6 @@
 package io.ridgeline.client.internal;
 
+import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.client.Source;
 import java.time.Instant;

@@ -1,13 +1,12 @@
 package io.ridgeline.client.internal;
 
 import com.google.protobuf.ByteString;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.client.Position;
-import java.nio.ByteBuffer;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /// Converts positions from and to protobuf messages.
 public final class PositionCodec {
@@ -21,24 +20,8 @@ public final class PositionCodec {
                     place.getPartition(),
                     new Position.Place(place.getHistory(), place.getSequence()));
         }
-        return new Position(cluster(message.getClusterId()), places);
-    }
-
-    private static @Nullable UUID cluster(ByteString id) {
-        if (id.size() != 2 * Long.BYTES) {
-            return null;
-        }
-        ByteBuffer bytes = id.asReadOnlyByteBuffer();
-        return new UUID(bytes.getLong(), bytes.getLong());
-    }
-
-    /// {@return the 16 bytes of an id}
-    public static ByteString encode(UUID id) {
-        ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES);
-        return ByteString.copyFrom(
-                bytes.putLong(id.getMostSignificantBits())
-                        .putLong(id.getLeastSignificantBits())
-                        .flip());
+        ByteString cluster = message.getClusterId();
+        return new Position(cluster.size() == Ids.BYTES ? Ids.decode(cluster) : null, places);
     }
 
     /// {@return the message for a position}
@@ -46,7 +29,7 @@ public final class PositionCodec {
         io.ridgeline.api.v1.Position.Builder message = io.ridgeline.api.v1.Position.newBuilder();
         UUID cluster = position.cluster();
         if (cluster != null) {
-            message.setClusterId(encode(cluster));
+            message.setClusterId(Ids.encode(cluster));
         }
         position.partitions()
                 .forEach((partition, place) ->

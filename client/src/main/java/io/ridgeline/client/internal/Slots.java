@@ -1,5 +1,6 @@
 package io.ridgeline.client.internal;
 
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.Source;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -83,6 +84,8 @@ public final class Slots {
     /// {@return the default partition key of the metadata of a stream, which is that stream; null
     /// for other names}
     public static @Nullable String keyOfMetadata(String stream) {
-        return stream.startsWith("$$") ? stream.substring(2) : null;
+        return stream.startsWith(ReservedNames.METADATA_PREFIX)
+                ? stream.substring(ReservedNames.METADATA_PREFIX.length())
+                : null;
     }
 }

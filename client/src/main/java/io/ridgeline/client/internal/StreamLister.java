@@ -1,5 +1,6 @@
 package io.ridgeline.client.internal;
 
+import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.StreamName;
@@ -7,8 +8,6 @@ import io.ridgeline.api.v1.StreamSummary;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamPage;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -171,6 +170,6 @@ public final class StreamLister {
                 stream.getPartition(),
                 stream.getLastVersion(),
                 stream.getEvents(),
-                Instant.EPOCH.plus(stream.getLastChangeMicros(), ChronoUnit.MICROS));
+                Micros.toInstant(stream.getLastChangeMicros()));
     }
 }

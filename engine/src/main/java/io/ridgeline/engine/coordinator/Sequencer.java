@@ -10,6 +10,7 @@ import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.engine.retention.MetadataLimits;
 import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.spi.event.Events;
@@ -212,7 +213,7 @@ public final class Sequencer {
     /// use the space that events must leave free (K7).
     private long bytesFree(Transaction transaction) {
         String stream = transaction.streams().getFirst().stream();
-        return MetadataStreams.subjectOf(stream).startsWith("$")
+        return !SystemNames.isClientStream(stream)
                         || (MetadataStreams.isMetadata(stream) && enforcesLimits(transaction))
                 ? context.clientBytesFree()
                 : context.appendBytesFree();

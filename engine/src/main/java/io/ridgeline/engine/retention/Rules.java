@@ -1,5 +1,6 @@
 package io.ridgeline.engine.retention;
 
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.spi.event.StreamKey;
 import java.util.Collections;
 import java.util.HashMap;
@@ -39,7 +40,7 @@ public final class Rules {
     /// {@return the operator's rule with the whole name, or else with the longest prefix; null if
     /// there is none}
     public @Nullable Rule of(String stream) {
-        if (stream.startsWith("$")) {
+        if (SystemNames.isReserved(stream)) {
             return null;
         }
         Rule found = byName.get(stream);

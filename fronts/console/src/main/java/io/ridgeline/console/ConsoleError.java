@@ -9,7 +9,7 @@ import io.vertx.core.http.HttpServerResponse;
 import org.jboss.logging.Logger;
 
 /// A failed request, with a code and a message that names the next step.
-public final class ConsoleError extends RuntimeException {
+final class ConsoleError extends RuntimeException {
     private static final Logger LOG = Logger.getLogger(ConsoleError.class);
 
     private final ErrorCode code;

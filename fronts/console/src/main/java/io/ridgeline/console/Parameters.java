@@ -1,11 +1,13 @@
 package io.ridgeline.console;
 
 import io.ridgeline.admin.PartitionNumbers;
+import io.ridgeline.admin.input.Timestamps;
+import io.ridgeline.api.forms.Ids;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
+import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -69,18 +71,17 @@ record Parameters(JsonObject json) {
 
     UUID id(String name) {
         String text = required(name);
-        if (!text.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
-            throw new IllegalArgumentException(
-                    "%s is '%s'; enter a whole UUID, with its hyphens".formatted(name, text));
-        }
-        return UUID.fromString(text);
+        return Ids.parse(text)
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "%s is '%s'; enter a whole UUID".formatted(name, text)));
     }
 
     /// {@return a time with an offset; null if it is missing}
     @Nullable Instant time(String name) {
         try {
-            return text(name).isBlank() ? null : Instant.parse(required(name));
-        } catch (DateTimeParseException e) {
+            return text(name).isBlank() ? null : Timestamps.parseUnambiguous(text(name));
+        } catch (DateTimeException e) {
             throw new IllegalArgumentException(
                     "'%s' is not a time; enter one such as 2026-12-24 18:00".formatted(text(name)),
                     e);

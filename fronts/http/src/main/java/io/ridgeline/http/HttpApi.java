@@ -1,7 +1,7 @@
 package io.ridgeline.http;
 
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.console.ClientPool;
+import io.ridgeline.front.ClientPool;
 import io.ridgeline.http.append.AppendRoutes;
 import io.ridgeline.http.erasure.ErasureRoutes;
 import io.ridgeline.http.exchange.Exchange;

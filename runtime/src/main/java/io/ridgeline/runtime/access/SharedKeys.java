@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.access;
 
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import java.util.List;
 
@@ -11,7 +12,7 @@ record SharedKeys(List<String> prefixes, boolean guardsAllWrites) {
     static SharedKeys of(RidgelineConfig.Auth auth) {
         return new SharedKeys(
                 auth.sharedKeys().orElse(List.of()).stream()
-                        .map(prefix -> prefix.strip().replaceFirst("\\*$", ""))
+                        .map(prefix -> Prefixes.withoutStar(prefix.strip()))
                         .toList(),
                 auth.isolateKeys());
     }

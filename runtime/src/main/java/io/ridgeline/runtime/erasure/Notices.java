@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.erasure;
 
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -37,7 +38,8 @@ final class Notices {
             for (Entry entry : log.confirmed().transactions(first, Direction.FORWARD, PAGE_BYTES)) {
                 Transaction transaction = entry.transaction();
                 for (Events event = transaction.events(); event.next(); ) {
-                    if (left.remove(event.sequence()) && Selector.isOfClient(event.stream())) {
+                    if (left.remove(event.sequence())
+                            && SystemNames.isClientStream(event.stream())) {
                         add(
                                 event.version(),
                                 ranges.computeIfAbsent(

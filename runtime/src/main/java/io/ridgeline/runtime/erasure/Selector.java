@@ -1,12 +1,13 @@
 package io.ridgeline.runtime.erasure;
 
-import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.EraseRequest;
 import io.ridgeline.api.v1.EventKeys;
 import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Query;
@@ -18,7 +19,6 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.Selection;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -64,7 +64,10 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
                 yield ofQuery(name("key", request.getKey()), Query.ALL);
             }
             case TAG -> ofQuery(key, query(request.getTag()));
-            case EVENT_ID -> ofEvent(key, id(request.getEventId()));
+            case EVENT_ID ->
+                    ofEvent(
+                            key,
+                            Uuids.parse("event_id", request.getEventId().asReadOnlyByteBuffer()));
             case EVENTS -> {
                 if (key != null) {
                     throw RefusedException.invalid(
@@ -81,7 +84,7 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
     private static String name(String field, String name) {
         if (name.isEmpty()) {
             throw RefusedException.invalid(field, "is empty");
-        } else if (name.startsWith("$")) {
+        } else if (SystemNames.isReserved(name)) {
             throw RefusedException.invalid(
                     field, "begins with $, which is reserved for the system");
         }
@@ -94,15 +97,6 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
                         new Query.Item(
                                 List.of(),
                                 List.of(new Tag(name("tag.key", tag.getKey()), tag.getValue())))));
-    }
-
-    private static UUID id(ByteString bytes) {
-        if (bytes.size() != 2 * Long.BYTES) {
-            throw RefusedException.invalid(
-                    "event_id", "has " + bytes.size() + " bytes instead of 16");
-        }
-        ByteBuffer id = bytes.asReadOnlyByteBuffer();
-        return new UUID(id.getLong(), id.getLong());
     }
 
     /// {@return some events of streams that have different partition keys}
@@ -140,7 +134,7 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
     private static Selector ofQuery(@Nullable String key, Query query) {
         return new Selector(
                 key == null ? null : Set.of(key),
-                (_, event) -> isOfClient(event.stream()) && query.matches(event),
+                (_, event) -> SystemNames.isClientStream(event.stream()) && query.matches(event),
                 key == null
                         ? inAllKeys(new Selection(List.of(), query))
                         : inOneKey(new Search(key, query, -1)));
@@ -174,7 +168,7 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
     private static Selector ofEvent(@Nullable String key, UUID id) {
         return new Selector(
                 key == null ? null : Set.of(key),
-                (_, event) -> isOfClient(event.stream()) && event.id().equals(id),
+                (_, event) -> SystemNames.isClientStream(event.stream()) && event.id().equals(id),
                 (log, receiver) -> {
                     boolean _ =
                             (key == null ? log.confirmed().keysOfEvent(id) : List.of(key))
@@ -195,12 +189,12 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
             ids.computeIfAbsent(
                             name("events.partition_key", each.getPartitionKey()),
                             _ -> new HashSet<>())
-                    .add(id(each.getId()));
+                    .add(Uuids.parse("event_id", each.getId().asReadOnlyByteBuffer()));
         }
         return new Selector(
                 ids.keySet(),
                 (transaction, event) ->
-                        isOfClient(event.stream())
+                        SystemNames.isClientStream(event.stream())
                                 && ids.getOrDefault(transaction.partitionKey(), Set.of())
                                         .contains(event.id()),
                 (log, receiver) -> {
@@ -223,10 +217,6 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
             }
         }
         return true;
-    }
-
-    static boolean isOfClient(String stream) {
-        return !MetadataStreams.subjectOf(stream).startsWith("$");
     }
 
     /// {@return the logs that can have selected events}

@@ -1,9 +1,9 @@
 package io.ridgeline.runtime.repair;
 
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.EventKeys;
 import io.ridgeline.api.v1.ExportReplicaResponse;
 import io.ridgeline.runtime.access.InternalStreams;
-import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
@@ -59,7 +59,7 @@ record ErasureExport(LogReader reader, long lastIndex) {
                         .transaction()
                         .partitionKey();
         if (!InternalStreams.contains(key)) {
-            erased.addKeysBuilder().setPartitionKey(key).setId(Uuids.encode(id));
+            erased.addKeysBuilder().setPartitionKey(key).setId(Ids.encode(id));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.retention;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.RetentionRule;
 import io.ridgeline.api.v1.RetentionRuleStatus;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.engine.retention.Enforcer;
 import io.ridgeline.engine.retention.RetentionLimits;
 import io.ridgeline.engine.retention.Rule;
@@ -45,7 +46,8 @@ record RuleSet(List<RetentionRuleStatus> all) {
                             "bytes",
                             rule.getPrefixBytes().size(),
                             PREFIX_BYTES_MAX));
-        } else if (prefix.startsWith("$") || prefix.chars().anyMatch(Character::isISOControl)) {
+        } else if (SystemNames.isReserved(prefix)
+                || prefix.chars().anyMatch(Character::isISOControl)) {
             throw RefusedException.invalid(
                     "rule.prefix",
                     "begins with $ or has a control character, unlike any stream that a rule can cover");
@@ -66,7 +68,7 @@ record RuleSet(List<RetentionRuleStatus> all) {
 
     /// {@return whether a rule covers a stream, even if a longer one does, too}
     static boolean covers(RetentionRule rule, String stream) {
-        return !stream.startsWith("$")
+        return !SystemNames.isReserved(stream)
                 && (rule.getWholeName()
                         ? stream.equals(rule.getPrefix())
                         : stream.startsWith(rule.getPrefix()));

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.schema;
 
 import com.google.protobuf.ByteString;
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.api.v1.Compatibility;
 import io.ridgeline.api.v1.CompatibilityRule;
 import io.ridgeline.api.v1.ErrorCode;
@@ -12,6 +13,7 @@ import io.ridgeline.api.v1.ResumeSchemasResponse;
 import io.ridgeline.api.v1.Schema;
 import io.ridgeline.api.v1.SetCompatibilityRequest;
 import io.ridgeline.api.v1.SetCompatibilityResponse;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.register.Register;
@@ -80,7 +82,7 @@ public record SchemaCommands(RegistryCache cache, RegistryStream stream, SchemaF
 
     private Schema schemaOf(RegisterSchemaRequest request) {
         requireName("type", request.getType());
-        require(!request.getType().endsWith("*"), "type", "must not end with *");
+        require(!Prefixes.hasStar(request.getType()), "type", "must not end with *");
         if (!request.getMessageName().isEmpty()) {
             requireName("message_name", request.getMessageName());
         }
@@ -351,7 +353,10 @@ public record SchemaCommands(RegistryCache cache, RegistryStream stream, SchemaF
                 name.chars().noneMatch(Character::isISOControl),
                 field,
                 "holds a control character");
-        require(!name.startsWith("$"), field, "begins with $, which is reserved for the system");
+        require(
+                !SystemNames.isReserved(name),
+                field,
+                "begins with $, which is reserved for the system");
     }
 
     private static void requireSize(String field, long bytes, long bytesMax) {

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.schema;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.StreamCondition;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.append.AppendCheck;
 import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.memory.MemoryShare;
@@ -99,18 +100,13 @@ public final class SchemaValidator implements AppendCheck {
             if (transaction != null) {
                 Events event = transaction.events();
                 while (event.next()) {
-                    if (!isInternal(event) && test.test(event)) {
+                    if (!SystemNames.isSystemEvent(event.type()) && test.test(event)) {
                         return true;
                     }
                 }
             }
         }
         return false;
-    }
-
-    /// Trims, and the parts of a transaction that have only conditions, contain such an event.
-    private static boolean isInternal(Events event) {
-        return event.type().startsWith("$");
     }
 
     private static boolean hasSchema(RegistryState state, Events event) {
@@ -174,7 +170,10 @@ public final class SchemaValidator implements AppendCheck {
         while (event.next()) {
             Optional<String> problem;
             try {
-                problem = isInternal(event) ? Optional.empty() : findProblem(event, state, outage);
+                problem =
+                        SystemNames.isSystemEvent(event.type())
+                                ? Optional.empty()
+                                : findProblem(event, state, outage);
             } catch (RefusedException e) {
                 unchecked.increment();
                 if (mode == Mode.ENFORCE) {

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.subscribe;
 
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.SubscribeFrame.PartitionEnded;
 import io.ridgeline.engine.lineage.PartitionEnd;
@@ -9,7 +10,6 @@ import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.PartitionEnds;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
-import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.event.Slots;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -167,7 +167,7 @@ final class SubscriptionPlan {
                                 .sorted(Comparator.comparing(each -> each.partition().id()))
                                 .map(SubscribedPartition::reportPosition)
                                 .toList())
-                .setClusterId(Uuids.encode(table.clusterId()))
+                .setClusterId(Ids.encode(table.clusterId()))
                 .build();
     }
 

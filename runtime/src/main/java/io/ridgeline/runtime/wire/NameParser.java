@@ -5,6 +5,7 @@ import static io.ridgeline.api.v1.Tag.VALUE_FIELD_NUMBER;
 
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.Tag;
@@ -112,7 +113,7 @@ public final class NameParser {
     private String unreservedName(
             String field, String limit, int max, int length, Predicate<String> isAllowed) {
         String name = text(field, limit, max, length);
-        if (!name.isEmpty() && name.charAt(0) == '$' && !isAllowed.test(name)) {
+        if (SystemNames.isReserved(name) && !isAllowed.test(name)) {
             throw RefusedException.invalid(
                     field,
                     "\""

@@ -1,10 +1,10 @@
 package io.ridgeline.http.append;
 
 import io.netty.buffer.ByteBuf;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Trim;
 import io.ridgeline.client.EventData;
-import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.http.exchange.EntityTags;
 import io.ridgeline.http.exchange.Exchange;
@@ -141,7 +141,7 @@ public final class AppendRoutes {
         parameters.requireAtMostOne("upToVersion", "keepLast", "tombstone");
         Trim.Builder trim =
                 Trim.newBuilder()
-                        .setId(PositionCodec.encode(transaction.nextId(target.partitionKey())))
+                        .setId(Ids.encode(transaction.nextId(target.partitionKey())))
                         .setStream(target.stream())
                         .setKeepLast(parameters.number("keepLast").orElse(0L));
         parameters.number("upToVersion").ifPresent(trim::setUpToVersion);

@@ -8,6 +8,7 @@ import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.admin.input.InputException;
 import io.ridgeline.admin.input.InputLimits;
 import io.ridgeline.admin.input.JsonSource;
+import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.client.EventData;
 import io.ridgeline.http.exchange.Exchange;
@@ -16,7 +17,6 @@ import io.ridgeline.http.exchange.MediaTypes;
 import io.ridgeline.http.exchange.Problem;
 import io.ridgeline.http.exchange.RequestBody;
 import io.ridgeline.http.selection.StreamAddress;
-import io.ridgeline.http.selection.Times;
 import io.ridgeline.runtime.append.message.AppendLimits;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.vertx.core.Future;
@@ -117,12 +117,12 @@ final class EventBodies {
                                                     ? new CloudEventsSource(
                                                             in,
                                                             input,
-                                                            Times::parse,
+                                                            Timestamps::parseUnambiguous,
                                                             CloudEventsSource.SUBJECT)
                                                     : new EventParser(
                                                             in,
                                                             input,
-                                                            Times::parse,
+                                                            Timestamps::parseUnambiguous,
                                                             new Defaults(target, transaction))) {
                                         for (InputEvent event = source.next();
                                                 event != null;
@@ -165,7 +165,7 @@ final class EventBodies {
                                             new EventParser(
                                                     new ByteBufInputStream(body),
                                                     inputLimits(body),
-                                                    Times::parse,
+                                                    Timestamps::parseUnambiguous,
                                                     new Defaults(null, transaction))) {
                                         source.readObject(
                                                 "events",

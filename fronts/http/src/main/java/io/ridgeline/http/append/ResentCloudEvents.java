@@ -15,7 +15,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /// Recognises CloudEvents that were sent before with other attributes, such as another
 /// `traceparent`. As in an import, an event with the same id, stream, type and data is the same.
@@ -26,31 +29,32 @@ final class ResentCloudEvents {
     private final Exchange exchange;
     private final long bytesMax;
 
-    /// The data of each event is replaced by its digest, so that this holds little memory.
-    private final List<AppendRequest.Builder> parts = new ArrayList<>();
+    private final Map<String, AppendRequest.Builder> parts = new LinkedHashMap<>();
 
+    /// The data of each event is replaced by its digest, so that this holds little memory.
     private final List<Lookup> lookups = new ArrayList<>();
+
     private long foundBytes;
 
     private record Lookup(String partitionKey, NewEvent.Builder event) {}
 
     /// @param bytesMax the size of the largest transaction
-    ResentCloudEvents(Exchange exchange, List<AppendRequest> requests, long bytesMax) {
+    ResentCloudEvents(Exchange exchange, long bytesMax) {
         this.exchange = exchange;
         this.bytesMax = bytesMax;
-        for (AppendRequest request : requests) {
-            AppendRequest.Builder part = request.toBuilder().clearEvents();
-            for (NewEvent event : request.getEventsList()) {
-                lookups.add(
-                        new Lookup(
-                                request.getPartitionKey(),
-                                part.addEventsBuilder()
-                                        .mergeFrom(event)
-                                        .clearMetadata()
-                                        .setData(digest(event.getData()))));
-            }
-            parts.add(part);
-        }
+    }
+
+    /// Remembers an event. The parser calls this, so large bodies are not hashed on the event loop.
+    void add(String partitionKey, NewEvent event) {
+        lookups.add(
+                new Lookup(
+                        partitionKey,
+                        event.toBuilder().clearMetadata().setData(digest(event.getData()))));
+    }
+
+    /// Remembers the conditions of a request.
+    void addConditions(AppendRequest request) {
+        parts.put(request.getPartitionKey(), request.toBuilder().clearEvents());
     }
 
     /// {@return the requests as they were first sent} Fails with the conflict if one of the events
@@ -58,7 +62,8 @@ final class ResentCloudEvents {
     Future<List<AppendRequest>> asFirstSent(Problem conflict) {
         Promise<Void> found = Promise.promise();
         lookUpFrom(0, conflict, found);
-        return found.future().map(_ -> parts.stream().map(AppendRequest.Builder::build).toList());
+        return found.future()
+                .map(_ -> parts.values().stream().map(AppendRequest.Builder::build).toList());
     }
 
     private void lookUpFrom(int place, Problem conflict, Promise<Void> found) {
@@ -77,6 +82,8 @@ final class ResentCloudEvents {
                 .onComplete(
                         response -> {
                             if (adopt(response.getEvent(), lookup.event())) {
+                                Objects.requireNonNull(parts.get(lookup.partitionKey()))
+                                        .addEvents(lookup.event());
                                 lookUpFrom(place + 1, conflict, found);
                             } else {
                                 found.fail(conflict);

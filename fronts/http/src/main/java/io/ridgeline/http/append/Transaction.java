@@ -2,6 +2,8 @@ package io.ridgeline.http.append;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.Ids;
+import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendAcrossResponse;
 import io.ridgeline.api.v1.AppendRequest;
@@ -16,8 +18,6 @@ import io.ridgeline.api.v1.RetentionGrpc;
 import io.ridgeline.api.v1.SetStreamMetadataRequest;
 import io.ridgeline.api.v1.Tag;
 import io.ridgeline.client.EventData;
-import io.ridgeline.client.internal.Micros;
-import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.Problem;
 import io.ridgeline.http.selection.Places;
@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The events and conditions of one request, by partition key.
 final class Transaction {
@@ -43,8 +44,8 @@ final class Transaction {
     private final List<UUID> eventIds = new ArrayList<>();
     private Supplier<Future<?>> preparation = Future::succeededFuture;
 
-    /// The size of the largest transaction if the events are CloudEvents; otherwise 0.
-    private long resentBytesMax;
+    /// Null unless the events are CloudEvents.
+    private @Nullable ResentCloudEvents cloudEvents;
 
     /// The outcome of a transaction.
     ///
@@ -106,7 +107,7 @@ final class Transaction {
     void add(StreamAddress target, EventData event) {
         NewEvent.Builder message =
                 NewEvent.newBuilder()
-                        .setId(PositionCodec.encode(event.id()))
+                        .setId(Ids.encode(event.id()))
                         .setStream(target.stream())
                         .setType(event.type())
                         .setContentType(event.contentType())
@@ -120,6 +121,9 @@ final class Transaction {
         event.created().ifPresent(time -> message.setCreatedMicros(Micros.of(time)));
         part(target.partitionKey()).addEvents(message.build());
         eventIds.add(event.id());
+        if (cloudEvents != null) {
+            cloudEvents.add(target.partitionKey(), message.build());
+        }
     }
 
     /// Sets a step that completes the conditions once the body has arrived.
@@ -131,7 +135,7 @@ final class Transaction {
     ///
     /// @param bytesMax the size of the largest transaction
     void acceptResent(long bytesMax) {
-        resentBytesMax = bytesMax;
+        cloudEvents = new ResentCloudEvents(exchange, bytesMax);
     }
 
     /// Sends the transaction to the store.
@@ -159,8 +163,9 @@ final class Transaction {
         parts.clear();
         List<String> keys = requests.stream().map(AppendRequest::getPartitionKey).toList();
         Future<List<AppendResponse>> responses = submit(requests, send);
-        if (resentBytesMax > 0) {
-            ResentCloudEvents resent = new ResentCloudEvents(exchange, requests, resentBytesMax);
+        ResentCloudEvents resent = cloudEvents;
+        if (resent != null) {
+            requests.forEach(resent::addConditions);
             responses =
                     responses.recover(failure -> {
                         Problem problem = Problem.of(failure);
@@ -219,7 +224,7 @@ final class Transaction {
     private Future<?> requireWholeRepeat(String partitionKey) {
         GetEventRequest next =
                 GetEventRequest.newBuilder()
-                        .setId(PositionCodec.encode(ids.next(partitionKey)))
+                        .setId(Ids.encode(ids.next(partitionKey)))
                         .setPartitionKey(partitionKey)
                         .setConsistency(Consistency.LINEARIZABLE)
                         .build();

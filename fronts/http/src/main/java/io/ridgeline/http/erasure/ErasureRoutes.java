@@ -1,8 +1,9 @@
 package io.ridgeline.http.erasure;
 
 import com.google.protobuf.ByteString;
-import io.ridgeline.admin.input.Uuids;
 import io.ridgeline.admin.json.ErasureJson;
+import io.ridgeline.api.forms.Ids;
+import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.EraseRequest;
 import io.ridgeline.api.v1.EraseResponse;
 import io.ridgeline.api.v1.ErasureGrpc;
@@ -21,9 +22,6 @@ import io.ridgeline.http.selection.Filters;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
-import java.nio.ByteBuffer;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -136,12 +134,7 @@ public final class ErasureRoutes {
     }
 
     private static ByteString id(JsonValue json) {
-        UUID id = Uuids.parse(json.text()).orElseThrow(() -> json.invalid("is not a UUID"));
-        return ByteString.copyFrom(
-                ByteBuffer.allocate(2 * Long.BYTES)
-                        .putLong(id.getMostSignificantBits())
-                        .putLong(id.getLeastSignificantBits())
-                        .array());
+        return Ids.encode(Ids.parse(json.text()).orElseThrow(() -> json.invalid("is not a UUID")));
     }
 
     private static Future<?> receipt(Exchange exchange) {
@@ -150,7 +143,7 @@ public final class ErasureRoutes {
                         GetErasureReceiptRequest.getDefaultInstance())
                 .map(message ->
                         new ErasureReceipt(
-                                Instant.EPOCH.plus(message.getTimeMicros(), ChronoUnit.MICROS),
+                                Micros.toInstant(message.getTimeMicros()),
                                 message.getNodesList().stream().map(ErasureRoutes::state).toList(),
                                 message.getOutOfReachList()))
                 .onSuccess(receipt -> exchange.reply().send(200, ErasureJson.receipt(receipt)));

@@ -3,6 +3,7 @@ package io.ridgeline.http.exchange;
 import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.ErrorKinds;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.runtime.refusal.Refusal;
 import org.jboss.logging.Logger;
@@ -93,9 +94,11 @@ public final class Problem extends RuntimeException {
         return status;
     }
 
-    /// {@return whether the same request may succeed later}
+    /// {@return whether the same request may succeed later} HTTP also has `Retry-After` for a full
+    /// disk.
     boolean isTemporary() {
-        return status == 429 || status == 503 || status == 504 || status == 507;
+        return ErrorKinds.isTemporary(refusal.code().name())
+                || refusal.code() == ErrorCode.STORAGE_FULL;
     }
 
     long retryAfterSeconds() {

@@ -1,7 +1,7 @@
 package io.ridgeline.http.read;
 
-import io.ridgeline.admin.input.Uuids;
 import io.ridgeline.admin.json.EventJson;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetEventRequest;
@@ -10,7 +10,6 @@ import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
-import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.MediaTypes;
 import io.ridgeline.http.exchange.Problem;
@@ -144,12 +143,12 @@ public final class ReadRoutes {
                         exchange.request(), List.of(MediaTypes.JSON, MediaTypes.CLOUD_EVENT));
         String text = exchange.variable("id");
         UUID id =
-                Uuids.parse(text)
+                Ids.parse(text)
                         .orElseThrow(
                                 () -> Problem.invalid("id", "is '" + text + "'; expected a UUID"));
         GetEventRequest request =
                 GetEventRequest.newBuilder()
-                        .setId(PositionCodec.encode(id))
+                        .setId(Ids.encode(id))
                         .setPartitionKey(exchange.parameters().text("partitionKey").orElse(""))
                         .setConsistency(ReadOptions.consistency(exchange))
                         .build();

@@ -1,6 +1,7 @@
 package io.ridgeline.http.read;
 
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.Direction;
 import io.ridgeline.api.v1.EventStoreGrpc;
@@ -100,7 +101,7 @@ final class StreamReads {
                 .onSuccess(response -> {
                     if (response == null || response.getEventsCount() == 0) {
                         exchange.reply().send(200, new JsonFields());
-                    } else if (response.getEvents(0).getType().equals("$skipped")) {
+                    } else if (response.getEvents(0).getType().equals(ReservedNames.SKIPPED_TYPE)) {
                         if (!isAnsweredByTag(exchange, response.getEvents(0).getVersion(), false)) {
                             exchange.reply().send(200, new JsonFields());
                         }

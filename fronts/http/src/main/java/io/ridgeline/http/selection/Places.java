@@ -1,12 +1,13 @@
 package io.ridgeline.http.selection;
 
+import io.ridgeline.admin.input.Timestamps;
+import io.ridgeline.api.forms.Ids;
+import io.ridgeline.api.forms.Micros;
+import io.ridgeline.api.forms.PositionText;
 import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.RecordedEvent;
-import io.ridgeline.client.internal.Micros;
-import io.ridgeline.client.internal.PositionCodec;
-import io.ridgeline.client.internal.QueriedPlaces;
 import io.ridgeline.http.exchange.Parameters;
 import io.ridgeline.http.exchange.Problem;
 import java.time.DateTimeException;
@@ -31,19 +32,12 @@ public final class Places {
 
     /// {@return the text of a position, as the Java client and the commands write it}
     public String text(List<PartitionPosition> partitions) {
-        var places =
-                PositionCodec.decode(Position.newBuilder().addAllPartitions(partitions).build())
-                        .partitions();
         if (knownCluster.isEmpty()) {
             knownCluster = cluster.get();
         }
-        boolean isOfQuery = partitions.size() == 1 && partitions.getFirst().hasKeyHash();
-        return new io.ridgeline.client.Position(
-                        knownCluster.orElse(null),
-                        isOfQuery
-                                ? new QueriedPlaces(places, partitions.getFirst().getKeyHash())
-                                : places)
-                .toString();
+        Position.Builder position = Position.newBuilder().addAllPartitions(partitions);
+        knownCluster.map(Ids::encode).ifPresent(position::setClusterId);
+        return PositionText.format(position.build());
     }
 
     /// {@return the position in a text}
@@ -51,13 +45,7 @@ public final class Places {
     /// @param field its name, for errors
     public static Position position(String field, String text) {
         try {
-            var parsed = io.ridgeline.client.Position.parse(text);
-            Position.Builder position = PositionCodec.encode(parsed).toBuilder();
-            if (parsed.partitions() instanceof QueriedPlaces queried) {
-                position.getPartitionsBuilderList()
-                        .forEach(place -> place.setKeyHash(queried.keyHash()));
-            }
-            return position.build();
+            return PositionText.parse(text);
         } catch (IllegalArgumentException _) {
             throw Problem.invalid(
                     field,
@@ -93,7 +81,9 @@ public final class Places {
     /// @param field its name, for errors
     public static OrderStart time(String field, String text) {
         try {
-            return OrderStart.newBuilder().setCommitMicros(Micros.of(Times.parse(text))).build();
+            return OrderStart.newBuilder()
+                    .setCommitMicros(Micros.of(Timestamps.parseUnambiguous(text)))
+                    .build();
         } catch (DateTimeException _) {
             throw Problem.invalid(
                     field,

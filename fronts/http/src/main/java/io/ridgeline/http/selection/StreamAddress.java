@@ -14,8 +14,6 @@ import java.util.Map;
 
 /// The unique name of a stream.
 public record StreamAddress(String stream, String partitionKey) {
-    private static final String METADATA_PREFIX = "$$";
-
     /// {@return the stream in the path of a request}
     public static StreamAddress of(Exchange exchange) {
         String stream = exchange.variable("stream");
@@ -40,7 +38,7 @@ public record StreamAddress(String stream, String partitionKey) {
 
     /// {@return the stream with the metadata of this one}
     public StreamAddress metadata() {
-        return new StreamAddress(METADATA_PREFIX + stream, partitionKey);
+        return new StreamAddress(MetadataStreams.of(stream), partitionKey);
     }
 
     /// {@return the versions of the stream, with everything that was acknowledged before} Fails if

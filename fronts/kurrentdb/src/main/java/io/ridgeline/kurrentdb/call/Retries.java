@@ -1,11 +1,10 @@
 package io.ridgeline.kurrentdb.call;
 
 import io.grpc.Deadline;
+import io.ridgeline.api.forms.ErrorKinds;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.runtime.refusal.RefusedException;
 import java.time.Duration;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,21 +21,6 @@ public final class Retries {
     /// The time for the last error to reach the client before its deadline. Unlike a timeout, that
     /// error makes it look for another node.
     private static final Duration REPORT_TIME = Duration.ofMillis(250);
-
-    private static final Set<ErrorCode> TEMPORARY =
-            EnumSet.of(
-                    ErrorCode.NOT_COORDINATOR,
-                    ErrorCode.QUORUM_UNAVAILABLE,
-                    ErrorCode.NOT_READY,
-                    ErrorCode.NOT_REPLICA,
-                    ErrorCode.CIRCUIT_OPEN,
-                    ErrorCode.LOCKED,
-                    ErrorCode.OVERLOADED,
-                    ErrorCode.TIMEOUT,
-                    ErrorCode.INDETERMINATE);
-
-    private static final Set<ErrorCode> UNKNOWN_OUTCOME =
-            EnumSet.of(ErrorCode.TIMEOUT, ErrorCode.INDETERMINATE, ErrorCode.INTERNAL);
 
     private final FrontCall call;
     private final Deadline deadline;
@@ -73,9 +57,9 @@ public final class Retries {
 
     /// Waits before the next attempt, or throws the failure if none should follow.
     public void pauseOrThrow(RefusedException failure) {
-        ErrorCode code = failure.refusal().code();
-        isOutcomeUnknown |= UNKNOWN_OUTCOME.contains(code);
-        if (!TEMPORARY.contains(code)
+        String code = failure.refusal().code().name();
+        isOutcomeUnknown |= ErrorKinds.hasUnknownOutcome(code);
+        if (!ErrorKinds.isTemporary(code)
                 || call.isNodeStopping()
                 || deadline.timeRemaining(TimeUnit.NANOSECONDS)
                         < pause.plus(REPORT_TIME).toNanos()) {
@@ -92,7 +76,7 @@ public final class Retries {
 
     /// {@return the error for a write that may have taken effect, whatever has failed after it}
     public static RefusedException unknownOutcome(RefusedException later) {
-        return UNKNOWN_OUTCOME.contains(later.refusal().code())
+        return ErrorKinds.hasUnknownOutcome(later.refusal().code().name())
                 ? later
                 : RefusedException.of(
                         ErrorCode.INDETERMINATE,

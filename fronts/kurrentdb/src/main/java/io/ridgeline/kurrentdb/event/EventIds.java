@@ -1,6 +1,7 @@
 package io.ridgeline.kurrentdb.event;
 
 import io.kurrent.dbclient.proto.shared.Shared;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.Uuids;
@@ -8,8 +9,6 @@ import java.util.UUID;
 
 /// Translates UUIDs, which KurrentDB sends as text or as two numbers.
 public final class EventIds {
-    private static final int TEXT_LENGTH = 36;
-
     private EventIds() {}
 
     /// {@return the UUID in a message}
@@ -20,28 +19,12 @@ public final class EventIds {
                 ? new UUID(
                         id.getStructured().getMostSignificantBits(),
                         id.getStructured().getLeastSignificantBits())
-                : parse(id.getString());
-    }
-
-    /// {@return the UUID in a text}
-    ///
-    /// @throws RefusedException if it is not one
-    public static UUID parse(String text) {
-        // The JDK accepts shorter groups of digits, which would make different ids equal.
-        if (text.length() != TEXT_LENGTH) {
-            throw RefusedException.invalid(
-                    "id", "has %d characters, expected a UUID of 36".formatted(text.length()));
-        }
-        try {
-            return UUID.fromString(text);
-        } catch (IllegalArgumentException _) {
-            throw RefusedException.invalid("id", "\"" + text + "\" is not a UUID");
-        }
+                : Uuids.parse("id", id.getString());
     }
 
     /// {@return the id of a stored event, in the form that the client has asked for}
     public static Shared.UUID of(RecordedEvent event, boolean asText) {
-        return of(Uuids.parse("id", event.getId().asReadOnlyByteBuffer()), asText);
+        return of(Ids.decode(event.getId()), asText);
     }
 
     /// {@return a UUID in the form that the client has asked for}

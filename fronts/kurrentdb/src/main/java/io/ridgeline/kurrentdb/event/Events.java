@@ -2,10 +2,10 @@ package io.ridgeline.kurrentdb.event;
 
 import io.kurrent.dbclient.proto.shared.Shared;
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.wire.Uuids;
 import java.util.Map;
 import java.util.UUID;
 
@@ -14,9 +14,6 @@ import java.util.UUID;
 public final class Events {
     /// The media type of JSON, which the store keeps as an empty text.
     public static final String JSON = "application/json";
-
-    /// The type of the events in a metadata stream.
-    public static final String METADATA_TYPE = "$metadata";
 
     private static final String TYPE = "type";
     private static final String CONTENT_TYPE = "content-type";
@@ -49,7 +46,7 @@ public final class Events {
                             + " ordinary event that names the stream and revision");
         }
         return NewEvent.newBuilder()
-                .setId(Uuids.encode(id))
+                .setId(Ids.encode(id))
                 .setStream(stream.name())
                 .setType(type)
                 .setContentType(contentType);

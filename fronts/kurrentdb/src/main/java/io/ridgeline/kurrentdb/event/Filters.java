@@ -1,6 +1,8 @@
 package io.ridgeline.kurrentdb.event;
 
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.Filter;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.refusal.RefusedException;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -18,7 +20,9 @@ public final class Filters {
     public static Filter onStreams(String regex, List<String> prefixes) {
         requireOneKind(regex, prefixes);
         for (String prefix : prefixes) {
-            if (prefix.length() > 1 && prefix.startsWith("$") && !prefix.startsWith("$$")) {
+            if (prefix.length() > 1
+                    && SystemNames.isReserved(prefix)
+                    && !prefix.startsWith(ReservedNames.METADATA_PREFIX)) {
                 throw StreamName.systemStream(prefix);
             }
         }

@@ -1,7 +1,11 @@
 package io.ridgeline.kurrentdb.event;
 
+import static io.ridgeline.api.forms.ReservedNames.METADATA_PREFIX;
+
 import com.google.protobuf.ByteString;
 import io.kurrent.dbclient.proto.shared.Shared.StreamIdentifier;
+import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.refusal.RefusedException;
 
 /// The name of a stream that KurrentDB clients can address: an ordinary one, or `$$NAME` with the
@@ -9,15 +13,14 @@ import io.ridgeline.runtime.refusal.RefusedException;
 ///
 /// @param name as the client has sent it
 public record StreamName(String name) {
-    private static final String METADATA_PREFIX = "$$";
-
     /// @throws RefusedException for an empty name, and for a system stream of KurrentDB
     public StreamName {
-        String subject = withoutPrefix(name);
+        String subject =
+                name.startsWith(METADATA_PREFIX) ? name.substring(METADATA_PREFIX.length()) : name;
         if (subject.isEmpty()) {
             throw RefusedException.invalid("stream", "has no name");
         }
-        if (subject.startsWith("$")) {
+        if (SystemNames.isReserved(subject)) {
             throw systemStream(subject);
         }
     }
@@ -40,16 +43,12 @@ public record StreamName(String name) {
 
     /// {@return whether the stream holds the metadata of the stream [#partitionKey]}
     public boolean isMetadata() {
-        return name.startsWith(METADATA_PREFIX);
+        return MetadataStreams.isMetadata(name);
     }
 
     /// {@return the partition key, which a stream shares with its metadata}
     public String partitionKey() {
-        return withoutPrefix(name);
-    }
-
-    private static String withoutPrefix(String name) {
-        return name.startsWith(METADATA_PREFIX) ? name.substring(METADATA_PREFIX.length()) : name;
+        return MetadataStreams.subjectOf(name);
     }
 
     static RefusedException systemStream(String name) {

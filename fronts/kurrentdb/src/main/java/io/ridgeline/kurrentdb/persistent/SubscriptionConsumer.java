@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.ReadReq;
 import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.ReadResp;
 import io.kurrent.dbclient.proto.shared.Shared;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
@@ -20,7 +21,6 @@ import io.ridgeline.kurrentdb.event.StreamName;
 import io.ridgeline.kurrentdb.persistent.OpenEvents.Verdict;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.wire.Uuids;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -226,7 +226,7 @@ public final class SubscriptionConsumer {
     }
 
     private void settle(List<Shared.UUID> ids, Verdict verdict, String reason) {
-        ids.forEach(id -> events.settle(Uuids.encode(EventIds.parse(id)), verdict, reason));
+        ids.forEach(id -> events.settle(Ids.encode(EventIds.parse(id)), verdict, reason));
     }
 
     private void onResponse(ConsumeResponse response) {

@@ -1,6 +1,7 @@
 package io.ridgeline.kurrentdb.write;
 
 import io.grpc.Deadline;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
@@ -17,7 +18,6 @@ import io.ridgeline.kurrentdb.call.Retries;
 import io.ridgeline.kurrentdb.event.ExpectedRevision;
 import io.ridgeline.kurrentdb.event.StreamName;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.wire.Uuids;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -102,7 +102,7 @@ final class Writer {
     /// @param extent says how far
     WriteResult trim(StreamName stream, ExpectedRevision expected, Trim.Builder extent) {
         Write write = new Write(stream, expected, List.of());
-        extent.setId(Uuids.encode(UUID.randomUUID())).setStream(stream.name());
+        extent.setId(Ids.encode(UUID.randomUUID())).setStream(stream.name());
         return submit(write, write.toRequest().setTrim(extent).build());
     }
 

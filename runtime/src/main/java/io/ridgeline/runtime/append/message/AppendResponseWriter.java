@@ -17,6 +17,7 @@ import static io.ridgeline.api.v1.StreamVersions.FIRST_VERSION_FIELD_NUMBER;
 import static io.ridgeline.api.v1.StreamVersions.LAST_VERSION_FIELD_NUMBER;
 import static io.ridgeline.api.v1.StreamVersions.STREAM_FIELD_NUMBER;
 
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.AppendAcrossResponse;
 import io.ridgeline.api.v1.PartitionCoordinator;
 import io.ridgeline.api.v1.Position;
@@ -24,7 +25,6 @@ import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.StreamVersions;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.wire.ProtoOutput;
-import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.PartitionId;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +83,7 @@ public final class AppendResponseWriter {
             });
             out.end(begun, SHORT);
         }
-        Position.Builder position = Position.newBuilder().setClusterId(Uuids.encode(cluster));
+        Position.Builder position = Position.newBuilder().setClusterId(Ids.encode(cluster));
         last.forEach((partition, appended) ->
                 position.addPartitionsBuilder()
                         .setPartition(partition.value())

@@ -12,6 +12,7 @@ import static io.ridgeline.api.v1.NewEvent.TYPE_FIELD_NUMBER;
 import static io.ridgeline.runtime.refusal.RefusedException.invalid;
 
 import io.ridgeline.api.wire.ProtoReader;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.NameParser;
@@ -66,7 +67,7 @@ record NewEventParser(ProtoReader in, NameParser names, AppendLimits limits, lon
             }
         }
         check(place, id, stream, type, (long) data.remaining() + metadata.remaining());
-        if (stream.charAt(0) == '$' || type.charAt(0) == '$') {
+        if (SystemNames.isReserved(stream) || SystemNames.isSystemEvent(type)) {
             MetadataCheck.require(
                     stream, type, contentType.isEmpty() || contentType.equals(JSON), data);
         }

@@ -7,6 +7,7 @@ import io.ridgeline.api.v1.GroupMode;
 import io.ridgeline.api.v1.RetryPolicy;
 import io.ridgeline.api.v1.Tag;
 import io.ridgeline.engine.group.GroupSettings;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.access.StreamPrefixes;
 import io.ridgeline.runtime.read.cursor.EventFilter;
@@ -55,7 +56,8 @@ public final class GroupSelection {
         } else if (given.getMode() == GroupMode.UNRECOGNIZED) {
             throw RefusedException.invalid(
                     "definition.mode", "this server does not know mode " + given.getModeValue());
-        } else if (given.getStream().startsWith("$") || given.getPartitionKey().startsWith("$")) {
+        } else if (SystemNames.isReserved(given.getStream())
+                || SystemNames.isReserved(given.getPartitionKey())) {
             throw RefusedException.invalid(
                     "definition", "names that begin with $ are reserved for the system");
         }
@@ -148,12 +150,6 @@ public final class GroupSelection {
         return filter.heapBytes();
     }
 
-    /// {@return whether events of a type are from clients} The others are trims, placeholders, and
-    /// the events of internal streams.
-    static boolean isOfClient(String type) {
-        return !type.startsWith("$");
-    }
-
     private boolean wantsNotices() {
         return definition.getFilter().getErasureNotices();
     }
@@ -164,7 +160,7 @@ public final class GroupSelection {
                         || definition.getPartitionKey().equals(transaction.partitionKey()))
                 && (definition.getStream().isEmpty()
                         || definition.getStream().equals(NoticeStreams.subjectOf(event.stream())))
-                && (isOfClient(event.type())
+                && (!SystemNames.isSystemEvent(event.type())
                         || (wantsNotices() && NoticeStreams.contains(event.stream())))
                 && filter.matches(event);
     }

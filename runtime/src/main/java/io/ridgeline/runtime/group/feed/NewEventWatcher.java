@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.group.feed;
 
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.runtime.access.NoticeStreams;
@@ -246,7 +247,7 @@ public final class NewEventWatcher {
                     .filter(watch -> watch.selection.matches(transaction, transaction.firstEvent()))
                     .forEach(due::add);
             return;
-        } else if (transaction.types().stream().noneMatch(GroupSelection::isOfClient)) {
+        } else if (transaction.types().stream().allMatch(SystemNames::isSystemEvent)) {
             return;
         }
         hasClientEvents = true;

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.read.cursor;
 
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.StreamVersionLookup;
@@ -45,7 +46,8 @@ final class FewStreams {
                         && !prefixes.stream().allMatch(FewStreams::isCategory)
                         // The streams that record trims, and lost events, are not listed.
                         && prefixes.stream()
-                                .noneMatch(prefix -> prefix.isEmpty() || prefix.startsWith("$"));
+                                .noneMatch(prefix ->
+                                        prefix.isEmpty() || SystemNames.isReserved(prefix));
     }
 
     private static boolean isCategory(String prefix) {

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.read.cursor;
 
 import io.ridgeline.engine.query.HiddenEvents;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.engine.state.SkippedEvent;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.spi.event.Erasure;
@@ -33,7 +34,7 @@ final class FilteredLog {
         wantsGivenUp =
                 filter.namesType(Condition.GIVEN_UP_TYPE)
                         || selection.streamPrefixes().stream()
-                                .anyMatch(prefix -> prefix.startsWith("$"));
+                                .anyMatch(prefix -> SystemNames.isReserved(prefix));
         fewStreams = new FewStreams(direction, selection);
     }
 

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.read.listing;
 
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.access.InternalStreams;
@@ -174,7 +175,7 @@ public final class StreamListing {
 
     private ListStreamsResponse lookUp(PartitionTable partitions, Addresses addresses) {
         String name = request.getPrefix();
-        if (name.isEmpty() || name.startsWith("$") || !access.canSee(name)) {
+        if (name.isEmpty() || SystemNames.isReserved(name) || !access.canSee(name)) {
             return page.response().build();
         }
         KeyPartitions ofKey = new KeyPartitions(partitions.allOfSlot(Slots.slotOf(name)));

@@ -1,8 +1,8 @@
 package io.ridgeline.runtime.read.merge;
 
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
@@ -38,7 +38,7 @@ record OpaqueCheckpoint(
 
     /// {@return the sequences as a position}
     Position position() {
-        Position.Builder position = Position.newBuilder().setClusterId(Uuids.encode(cluster));
+        Position.Builder position = Position.newBuilder().setClusterId(Ids.encode(cluster));
         sequences.forEach((partition, sequence) ->
                 position.addPartitionsBuilder()
                         .setPartition(partition.value())

@@ -1,7 +1,8 @@
-package io.ridgeline.console;
+package io.ridgeline.front;
 
 import io.netty.util.NetUtil;
 import io.quarkus.tls.TlsConfigurationRegistry;
+import io.ridgeline.admin.OperationException;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RidgelineClient;
@@ -21,7 +22,7 @@ import java.util.Set;
 import java.util.function.Function;
 import javax.security.auth.x500.X500Principal;
 
-/// Keeps a client for each login while it is in use, so that an unused console has neither threads
+/// Keeps a client for each login while it is in use, so that an unused front has neither threads
 /// nor connections. Thread-safe.
 @Singleton
 public final class ClientPool {
@@ -67,7 +68,7 @@ public final class ClientPool {
     }
 
     /// {@return the address at which clients reach this node, as host:port}
-    String advertisedAddress() {
+    public String advertisedAddress() {
         return ifRunning(Optional.ofNullable(node.running()))
                 .clientAddress(node.configuration().node());
     }
@@ -76,7 +77,7 @@ public final class ClientPool {
         Pooled pooled = clients.get(key);
         if (pooled == null) {
             if (clients.size() >= CLIENTS_MAX) {
-                // The limits of ConsoleApi bound the number of those in use.
+                // The limits of the fronts bound the number of those in use.
                 List.copyOf(clients.keySet()).forEach(this::closeIfIdle);
             }
             pooled = new Pooled(connect(key));
@@ -135,7 +136,7 @@ public final class ClientPool {
 
     private <T> T ifRunning(Optional<T> part) {
         if (part.isEmpty() || node.isStopping()) {
-            throw new ConsoleError(
+            throw new OperationException(
                     ErrorCode.NOT_READY,
                     "this node is starting or stopping; wait, or open the console of another node");
         }

@@ -1,17 +1,23 @@
-package io.ridgeline.admin.input;
+package io.ridgeline.api.forms;
 
+import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/// Parses UUIDs as people and tools write them. The JDK also accepts `1-1-1-1-1`.
-public final class Uuids {
+/// Converts ids from text, as people and tools write it, and from and to the 16 bytes of the API.
+/// The JDK would also accept `1-1-1-1-1`.
+public final class Ids {
+    /// The size of an id in a message.
+    public static final int BYTES = 16;
+
     private static final Pattern DIGITS =
             Pattern.compile("(?i)[0-9a-f]{32}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}");
     private static final String URN = "urn:uuid:";
 
-    private Uuids() {}
+    private Ids() {}
 
     /// {@return the UUID; empty if the text is not one} It may lack its hyphens, be in braces, or
     /// be a URN.
@@ -30,5 +36,20 @@ public final class Uuids {
                 new UUID(
                         HexFormat.fromHexDigitsToLong(hex, 0, 16),
                         HexFormat.fromHexDigitsToLong(hex, 16, 32)));
+    }
+
+    /// {@return the 16 bytes of an id}
+    public static ByteString encode(UUID id) {
+        return ByteString.copyFrom(
+                ByteBuffer.allocate(BYTES)
+                        .putLong(id.getMostSignificantBits())
+                        .putLong(id.getLeastSignificantBits())
+                        .array());
+    }
+
+    /// {@return the id in 16 bytes}
+    public static UUID decode(ByteString bytes) {
+        ByteBuffer id = bytes.asReadOnlyByteBuffer();
+        return new UUID(id.getLong(), id.getLong());
     }
 }

@@ -1,7 +1,8 @@
-package io.ridgeline.console;
+package io.ridgeline.front;
 
 import io.quarkus.tls.TlsConfiguration;
 import io.quarkus.tls.TlsConfigurationRegistry;
+import io.ridgeline.admin.OperationException;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.runtime.config.TlsProperties;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/// The certificates with which the console verifies nodes before it sends them a user's token.
+/// The certificates with which a front verifies nodes before it sends them a user's token.
 final class NodeCertificates {
     private NodeCertificates() {}
 
@@ -38,7 +39,7 @@ final class NodeCertificates {
                             file.isPresent() ? read(Path.of(file.get())) : ofJvm())
                     .toList();
         } catch (IOException | GeneralSecurityException e) {
-            throw new ConsoleError(
+            throw new OperationException(
                     ErrorCode.NOT_READY,
                     "cannot load the trusted certificates (%s); check ridgeline.console.ca"
                             .formatted(e));

@@ -1,4 +1,4 @@
-package io.ridgeline.client.internal;
+package io.ridgeline.api.forms;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,0 +1,28 @@
+package io.ridgeline.api.forms;
+
+/// The names of the system that clients need to know. The engine defines them, and needs a newer
+/// Java than the client; `ReservedNamesTest` checks that they agree.
+public final class ReservedNames {
+    /// Begins every reserved stream, type and key.
+    public static final String PREFIX = "$";
+
+    /// Precedes the name of a stream in the name of its metadata stream.
+    public static final String METADATA_PREFIX = "$$";
+
+    /// Precedes the name of a stream in the name of the stream with its notices of erasures.
+    public static final String NOTICE_PREFIX = "$erased/";
+
+    /// The type of the events of a metadata stream.
+    public static final String METADATA_TYPE = "$metadata";
+
+    /// The type of the notices of erasures.
+    public static final String NOTICE_TYPE = "$erasure";
+
+    /// The type of the placeholders for skipped and erased events.
+    public static final String SKIPPED_TYPE = "$skipped";
+
+    /// The type of the placeholders for events that a recovery has given up.
+    public static final String GIVEN_UP_TYPE = "$given-up";
+
+    private ReservedNames() {}
+}
