@@ -4,11 +4,13 @@ import io.kurrent.dbclient.proto.shared.Shared;
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.wire.Uuids;
 import java.util.UUID;
 
 /// Translates UUIDs, which KurrentDB sends as text or as two numbers.
 public final class EventIds {
+    /// An error travels in a header, whose size is limited.
+    private static final int QUOTED_MAX = 64;
+
     private EventIds() {}
 
     /// {@return the UUID in a message}
@@ -19,7 +21,17 @@ public final class EventIds {
                 ? new UUID(
                         id.getStructured().getMostSignificantBits(),
                         id.getStructured().getLeastSignificantBits())
-                : Uuids.parse("id", id.getString());
+                : parse(id.getString());
+    }
+
+    /// {@return the UUID in a text}
+    ///
+    /// @throws RefusedException unless it has one of the forms of [Ids#parse]
+    public static UUID parse(String text) {
+        String shown = text.length() > QUOTED_MAX ? text.substring(0, QUOTED_MAX) + "…" : text;
+        return Ids.parse(text)
+                .orElseThrow(
+                        () -> RefusedException.invalid("id", "\"" + shown + "\" is not a UUID"));
     }
 
     /// {@return the id of a stored event, in the form that the client has asked for}

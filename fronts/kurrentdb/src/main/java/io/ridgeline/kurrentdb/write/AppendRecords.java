@@ -8,10 +8,10 @@ import io.kurrentdb.protocol.v2.streams.AppendRecord;
 import io.kurrentdb.protocol.v2.streams.SchemaFormat;
 import io.kurrentdb.protocol.v2.streams.SchemaInfo;
 import io.ridgeline.api.v1.NewEvent;
+import io.ridgeline.kurrentdb.event.EventIds;
 import io.ridgeline.kurrentdb.event.Events;
 import io.ridgeline.kurrentdb.event.StreamName;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.wire.Uuids;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -42,7 +42,7 @@ final class AppendRecords {
         return Events.proposed(
                         stream,
                         record.hasRecordId()
-                                ? Uuids.parse("id", record.getRecordId())
+                                ? EventIds.parse(record.getRecordId())
                                 : UUID.randomUUID(),
                         schema.getName(),
                         schema.getFormat() == SchemaFormat.SCHEMA_FORMAT_JSON

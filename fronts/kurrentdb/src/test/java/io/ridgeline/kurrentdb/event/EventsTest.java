@@ -45,11 +45,11 @@ class EventsTest {
     }
 
     @Test
-    void aLongIdIsNotQuoted() {
+    void aLongIdIsQuotedOnlyInPart() {
         assertThatThrownBy(() ->
                         EventIds.parse(
                                 Shared.UUID.newBuilder().setString("x".repeat(9_000)).build()))
-                .hasMessageEndingWith("has 9000 characters, expected a UUID");
+                .hasMessageEndingWith("\"" + "x".repeat(64) + "…\" is not a UUID");
     }
 
     @Test
