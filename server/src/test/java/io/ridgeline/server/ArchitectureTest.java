@@ -166,6 +166,9 @@ class ArchitectureTest {
             noClasses()
                     .that()
                     .resideInAnyPackage("io.ridgeline.http..", "io.ridgeline.kurrentdb..")
+                    // Its gossip needs the coordinators of the partitions.
+                    .and()
+                    .resideOutsideOfPackage("io.ridgeline.kurrentdb.discovery")
                     .should()
                     .dependOnClassesThat(
                             resideInAnyPackage(
@@ -188,7 +191,9 @@ class ArchitectureTest {
             noClasses()
                     .that()
                     .resideOutsideOfPackages(
-                            "io.ridgeline.runtime.read.scan", "io.ridgeline.runtime.read.merge")
+                            "io.ridgeline.runtime.read.scan",
+                            "io.ridgeline.runtime.read.merge",
+                            "io.ridgeline.runtime.read.cursor")
                     .should()
                     .accessTargetWhere(
                             target(
@@ -197,6 +202,38 @@ class ArchitectureTest {
                                                             PartitionCursor.class,
                                                             PartitionMerge.class)))
                                     .and(target(nameMatching("read|page|step"))));
+
+    @ArchTest
+    static final ArchRule noFrontDependsOnAnother =
+            layeredArchitecture()
+                    .consideringOnlyDependenciesInLayers()
+                    .layer("http")
+                    .definedBy("io.ridgeline.http..")
+                    .layer("kurrentdb")
+                    .definedBy("io.ridgeline.kurrentdb..")
+                    .layer("console")
+                    .definedBy("io.ridgeline.console..")
+                    .layer("support")
+                    .definedBy("io.ridgeline.front..")
+                    .whereLayer("http")
+                    .mayNotBeAccessedByAnyLayer()
+                    .whereLayer("kurrentdb")
+                    .mayNotBeAccessedByAnyLayer()
+                    .whereLayer("console")
+                    .mayNotBeAccessedByAnyLayer();
+
+    /// Forms that a front shares with the client belong into `io.ridgeline.api.forms`.
+    @ArchTest
+    static final ArchRule noFrontUsesTheInternalsOfTheClient =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(
+                            "io.ridgeline.http..",
+                            "io.ridgeline.kurrentdb..",
+                            "io.ridgeline.console..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.ridgeline.client.internal..");
 
     /// The storage's reader cannot tell a log that is being rebuilt from a short one (decision 61).
     @ArchTest

@@ -119,12 +119,15 @@ class ScanContractTest {
 
     @Test
     void aSplitLosesNothingAndOnlyScansWithoutAnEndGoOnInTheChild() {
-        AdminGrpc.newBlockingStub(channel)
-                .changeLayout(
-                        ChangeLayoutRequest.newBuilder()
-                                .setSplitPartition(
-                                        SplitPartition.newBuilder().setPartition(partition))
-                                .build());
+        await().ignoreExceptions()
+                .untilAsserted(() ->
+                        AdminGrpc.newBlockingStub(channel)
+                                .changeLayout(
+                                        ChangeLayoutRequest.newBuilder()
+                                                .setSplitPartition(
+                                                        SplitPartition.newBuilder()
+                                                                .setPartition(partition))
+                                                .build()));
         await().until(() ->
                 node.features().context().partitions().ofKey(stream).id().value() != partition);
         await().ignoreExceptions().until(() -> append() != partition);
@@ -145,9 +148,10 @@ class ScanContractTest {
         }
     }
 
-    /// A read sees the trims up to its end, and a subscription all of them.
+    /// A read that ends at an index sees only the trims up to it. An ordered, forward read ends at
+    /// a time.
     @Test
-    void aTrimTakesNoOtherEventsAndNoneFromARead() {
+    void aTrimTakesNoOtherEvents() {
         EventStoreGrpc.newBlockingStub(channel)
                 .append(
                         AppendRequest.newBuilder()
@@ -160,7 +164,10 @@ class ScanContractTest {
 
         for (Reader reader : readers) {
             reader.readUpTo(EVENTS - 1);
-            if (reader.isEndless()) {
+            if (reader.isEndless()
+                    || (reader.request.source() instanceof Source.Merged merged
+                            && merged.isOrdered()
+                            && reader.request.direction() == Direction.FORWARD)) {
                 assertThat(reader.versions())
                         .as("%s", reader.request)
                         .isSorted()

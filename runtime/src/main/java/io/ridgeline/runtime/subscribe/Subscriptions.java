@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.subscribe;
 
 import com.google.protobuf.ByteString;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.ReportProgressRequest;
 import io.ridgeline.api.v1.ReportProgressResponse;
@@ -15,7 +16,6 @@ import io.ridgeline.runtime.read.scan.ScanLane;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.PartitionId;
 import java.time.Duration;
 import java.util.List;
@@ -68,7 +68,7 @@ public final class Subscriptions {
     }
 
     ByteString clusterId() {
-        return Uuids.encode(context.partitions().clusterId());
+        return Ids.encode(context.partitions().clusterId());
     }
 
     /// {@return the number of open subscriptions}

@@ -3,6 +3,7 @@ package io.ridgeline.http.read;
 import com.google.protobuf.ByteString;
 import io.ridgeline.admin.json.EventJson;
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.Direction;
 import io.ridgeline.api.v1.GetBoundsResponse;
@@ -104,7 +105,7 @@ final class StreamReads {
     }
 
     private static void sendMetadata(Exchange exchange, EventJson event) {
-        boolean isSkipped = event.type().equals("$skipped");
+        boolean isSkipped = event.type().equals(ReservedNames.SKIPPED_TYPE);
         if (isAnsweredByTag(exchange, event.version(), !isSkipped)) {
             return;
         } else if (isSkipped) {

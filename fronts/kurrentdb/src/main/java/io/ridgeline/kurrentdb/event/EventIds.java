@@ -1,14 +1,15 @@
 package io.ridgeline.kurrentdb.event;
 
 import io.kurrent.dbclient.proto.shared.Shared;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.wire.Uuids;
 import java.util.UUID;
 
 /// Translates UUIDs, which KurrentDB sends as text or as two numbers.
 public final class EventIds {
-    private static final int TEXT_LENGTH = 36;
+    /// An error travels in a header, whose size is limited.
+    private static final int QUOTED_MAX = 64;
 
     private EventIds() {}
 
@@ -25,23 +26,17 @@ public final class EventIds {
 
     /// {@return the UUID in a text}
     ///
-    /// @throws RefusedException if it is not one
+    /// @throws RefusedException unless it has one of the forms of [Ids#parse]
     public static UUID parse(String text) {
-        // The JDK accepts shorter groups of digits, which would make different ids equal.
-        if (text.length() != TEXT_LENGTH) {
-            throw RefusedException.invalid(
-                    "id", "has %d characters, expected a UUID of 36".formatted(text.length()));
-        }
-        try {
-            return UUID.fromString(text);
-        } catch (IllegalArgumentException _) {
-            throw RefusedException.invalid("id", "\"" + text + "\" is not a UUID");
-        }
+        String shown = text.length() > QUOTED_MAX ? text.substring(0, QUOTED_MAX) + "…" : text;
+        return Ids.parse(text)
+                .orElseThrow(
+                        () -> RefusedException.invalid("id", "\"" + shown + "\" is not a UUID"));
     }
 
     /// {@return the id of a stored event, in the form that the client has asked for}
     public static Shared.UUID of(RecordedEvent event, boolean asText) {
-        return of(Uuids.parse("id", event.getId().asReadOnlyByteBuffer()), asText);
+        return of(Ids.decode(event.getId()), asText);
     }
 
     /// {@return a UUID in the form that the client has asked for}
