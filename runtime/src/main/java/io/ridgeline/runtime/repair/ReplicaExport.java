@@ -11,6 +11,7 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.RecordedEventWriter;
+import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
@@ -50,11 +51,8 @@ final class ReplicaExport {
                     RecordedEventWriter.write(
                             out,
                             ExportReplicaResponse.EVENTS_FIELD_NUMBER,
-                            partition.id(),
-                            status.history(),
-                            transaction,
-                            event,
-                            false);
+                            new StoredEvent(
+                                    partition.id(), status.history(), transaction, event, false));
                     return true;
                 };
         try {
