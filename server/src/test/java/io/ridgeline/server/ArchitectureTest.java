@@ -23,6 +23,8 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
 import io.quarkus.runtime.annotations.Recorder;
 import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.runtime.group.member.MemberCall;
+import io.ridgeline.runtime.group.member.MemberClient;
 import io.ridgeline.runtime.read.EventReceiver;
 import io.ridgeline.runtime.read.ReadTask;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
@@ -182,7 +184,9 @@ class ArchitectureTest {
                                                     belongToAnyOf(
                                                             ScanRequest.class,
                                                             EventReceiver.class,
-                                                            ReadTask.class)))
+                                                            ReadTask.class,
+                                                            MemberCall.class,
+                                                            MemberClient.class)))
                                     .or(belongToAnyOf(EventStoreGrpc.class)));
 
     /// There is one loop over the events of a log (decision 62).

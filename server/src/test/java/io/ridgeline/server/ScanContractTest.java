@@ -15,6 +15,7 @@ import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.Position;
+import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.SplitPartition;
 import io.ridgeline.api.v1.Trim;
 import io.ridgeline.engine.order.LogMerge;
@@ -28,6 +29,7 @@ import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.read.scan.ScanRequest.Source;
 import io.ridgeline.runtime.read.scan.ScanRequest.Start;
 import io.ridgeline.runtime.read.scan.ScanSink;
+import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
@@ -117,8 +119,7 @@ class ScanContractTest {
                 .getPartition();
     }
 
-    @Test
-    void aSplitLosesNothingAndOnlyScansWithoutAnEndGoOnInTheChild() {
+    private void split() {
         await().ignoreExceptions()
                 .untilAsserted(() ->
                         AdminGrpc.newBlockingStub(channel)
@@ -131,6 +132,23 @@ class ScanContractTest {
         await().until(() ->
                 node.features().context().partitions().ofKey(stream).id().value() != partition);
         await().ignoreExceptions().until(() -> append() != partition);
+    }
+
+    private void trim(long lastVersion) {
+        EventStoreGrpc.newBlockingStub(channel)
+                .append(
+                        AppendRequest.newBuilder()
+                                .setTrim(
+                                        Trim.newBuilder()
+                                                .setId(Requests.bytes(UUID.randomUUID()))
+                                                .setStream(stream)
+                                                .setUpToVersion(lastVersion))
+                                .build());
+    }
+
+    @Test
+    void aSplitLosesNothingAndOnlyScansWithoutAnEndGoOnInTheChild() {
+        split();
 
         for (Reader reader : readers) {
             boolean isNamed =
@@ -148,19 +166,33 @@ class ScanContractTest {
         }
     }
 
+    /// The trims of a parent follow its end, so they are the first pages of a backward read.
+    @Test
+    void aBackwardReadOfAParentPassesItsLaterTrims() {
+        split();
+        trim(3);
+        Partition parent = node.features().reads().partitions().partition(partition);
+        await().until(() ->
+                parent.published().lastSequence() > parent.published().lastVisibleSequence());
+        trim(4);
+        await().until(() ->
+                parent.published().lastSequence() > parent.published().lastVisibleSequence() + 1);
+
+        Reader reader =
+                new Reader(
+                        ScanRequest.of(
+                                ReadPartitionRequest.newBuilder()
+                                        .setPartition(partition)
+                                        .setDirection(io.ridgeline.api.v1.Direction.BACKWARD)
+                                        .build()));
+        assertThat(reader.versions()).containsExactly(EVENTS - 1L);
+    }
+
     /// A read that ends at an index sees only the trims up to it. An ordered, forward read ends at
     /// a time.
     @Test
     void aTrimTakesNoOtherEvents() {
-        EventStoreGrpc.newBlockingStub(channel)
-                .append(
-                        AppendRequest.newBuilder()
-                                .setTrim(
-                                        Trim.newBuilder()
-                                                .setId(Requests.bytes(UUID.randomUUID()))
-                                                .setStream(stream)
-                                                .setUpToVersion(19))
-                                .build());
+        trim(19);
 
         for (Reader reader : readers) {
             reader.readUpTo(EVENTS - 1);

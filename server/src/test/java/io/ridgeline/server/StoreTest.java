@@ -26,7 +26,6 @@ import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.read.scan.ScanRequest;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.store.Store;
 import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.wire.StoredEvent;
@@ -168,9 +167,9 @@ class StoreTest {
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
                         e -> {
-                            assertThat(Refusal.from(e).code())
-                                    .isEqualTo(ErrorCode.VERSION_CONFLICT);
-                            assertThat(Refusal.from(e).metadata())
+                            assertThat(Requests.errorInfo(e).getReason())
+                                    .isEqualTo("VERSION_CONFLICT");
+                            assertThat(Requests.errorInfo(e).getMetadataMap())
                                     .containsEntry("current_version", "-1");
                             assertThat(
                                             Objects.requireNonNull(e.getTrailers())

@@ -20,7 +20,6 @@ import io.ridgeline.runtime.access.Credentials;
 import io.ridgeline.runtime.access.RequestOrigin;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.RunningNode;
-import io.ridgeline.runtime.local.LocalApi;
 import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -58,21 +57,16 @@ public final class HttpApi {
     private static final int URL_CHARS_MAX = 32 << 10;
 
     private final Stores stores;
-    private final LocalApi local;
+
     private final BrowserPolicy browsers;
     private final Exchange.Bodies bodies;
     private final TransferLimiter responses;
     private final List<Route> routes = new ArrayList<>();
 
-    HttpApi(
-            Node node,
-            AccessControl access,
-            Stores stores,
-            LocalApi local,
-            ClientPool clients,
-            Vertx vertx) {
+    HttpApi(Node node, AccessControl access, Stores stores, ClientPool clients, Vertx vertx) {
+
         this.stores = stores;
-        this.local = local;
+
         RidgelineConfig config = node.configuration().values();
         var memory = node.features().memory();
         Duration timeout = config.timings().requestTimeout();
@@ -154,8 +148,7 @@ public final class HttpApi {
     private Exchange.Login logIn(HttpServerRequest request, Credentials credentials, Reply reply) {
         Caller caller = new Caller(credentials, request.remoteAddress().hostAddress());
         try {
-            return new Exchange.Login(
-                    caller, stores.logIn(caller), () -> new DetachedChannel(local.channel(caller)));
+            return new Exchange.Login(caller, stores.logIn(caller));
         } catch (RefusedException e) {
             if (e.refusal().code() != ErrorCode.UNAUTHENTICATED
                     && MediaTypes.EVENT_STREAM.equals(request.getHeader(HttpHeaders.ACCEPT))) {

@@ -19,7 +19,6 @@ import io.ridgeline.kurrentdb.write.AppendCall;
 import io.ridgeline.kurrentdb.write.AppendSessionCall;
 import io.ridgeline.kurrentdb.write.BatchAppendCall;
 import io.ridgeline.kurrentdb.write.DeleteCall;
-import io.ridgeline.runtime.local.LocalApi;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.wire.ByteArrayMarshaller;
@@ -33,12 +32,10 @@ import java.util.Map;
 final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder> {
     private final Node node;
     private final Stores stores;
-    private final LocalApi api;
 
-    KurrentDbFront(Node node, Stores stores, LocalApi api) {
+    KurrentDbFront(Node node, Stores stores) {
         this.stores = stores;
         this.node = node;
-        this.api = api;
     }
 
     @Override
@@ -56,7 +53,6 @@ final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder
                                                     headers,
                                                     node,
                                                     stores,
-                                                    api,
                                                     front -> serve(each, front))
                                     : refusing(
                                             "this node does not serve clients of KurrentDB: ridgeline.kurrentdb.enabled is false"));

@@ -1,8 +1,5 @@
 package io.ridgeline.front;
 
-import io.grpc.Channel;
-import io.grpc.Context;
-import io.grpc.StatusRuntimeException;
 import io.ridgeline.admin.OperationException;
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.admin.json.JsonFields;
@@ -13,41 +10,45 @@ import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.StreamPage;
 import io.ridgeline.client.internal.StreamLister;
 import io.ridgeline.runtime.access.Credentials;
+import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.store.Store;
+import java.util.concurrent.CompletionException;
 
 /// Lists streams for one user. Unlike a read, a listing fetches no partitions from other nodes, so
 /// a node that lacks some asks them as a client.
 ///
-/// @param local calls this node as that user
-public record StreamPages(Channel local, ClientPool clients, Credentials credentials) {
+/// @param store has the rights of that user
+public record StreamPages(Store store, ClientPool clients, Credentials credentials) {
     /// {@return the page at a token} Blocks.
     ///
-    /// @throws StatusRuntimeException with a [Refusal]
+    /// @throws RefusedException if it fails
     public JsonFields page(ListStreamsRequest request, String token) {
         try {
             return json(
-                    new StreamLister(AdminGrpc.newBlockingStub(local)::listStreams, request)
+                    new StreamLister(
+                                    each ->
+                                            store.command(AdminGrpc.getListStreamsMethod(), each)
+                                                    .join(),
+                                    request)
                             .page(token));
-        } catch (StatusRuntimeException e) {
-            if (Refusal.from(e).code() != ErrorCode.NOT_REPLICA) {
-                throw e;
+        } catch (CompletionException e) {
+            Refusal refusal = UnaryResponses.refusal(e);
+            if (refusal.code() != ErrorCode.NOT_REPLICA) {
+                throw new RefusedException(refusal);
             }
         }
-        // Quarkus has kept the cancelled context of the local call, which the client's calls would
-        // inherit.
-        Context previous = Context.ROOT.attach();
+
         try {
             return clients.use(
                     credentials,
                     client -> json(client.streams(request.getPrefix(), token, request.getLimit())));
         } catch (RidgelineException | OperationException e) {
-            throw Refusal.of(
-                            ErrorCode.NOT_REPLICA,
-                            "this node lacks some partitions, and cannot list their streams at other nodes: "
-                                    + e.getMessage())
-                    .toException();
-        } finally {
-            Context.ROOT.detach(previous);
+            throw RefusedException.of(
+                    ErrorCode.NOT_REPLICA,
+                    "this node lacks some partitions, and cannot list their streams at other nodes: "
+                            + e.getMessage());
         }
     }
 

@@ -156,17 +156,17 @@ public final class AccessControl {
     }
 
     /// {@return the access of a call by a user}
-    public CallAccess accessOf(User user, String address) {
+    CallAccess accessOf(User user, String address) {
         return new CallAccess(
                 user, address, sharedKeys, allows(Exemption.LIMITED_OPERATORS), this::onDenied);
     }
 
-    /// {@return the user of a caller}
+    /// {@return the access of a caller}
     ///
     /// @throws RefusedException if its login is wrong, or cannot be checked at the moment
-    public User logIn(Caller caller) {
+    public CallAccess logIn(Caller caller) {
         return switch (authenticate(caller.credentials())) {
-            case Authentication.Accepted(User user) -> user;
+            case Authentication.Accepted(User user) -> accessOf(user, caller.address());
             case Authentication.Unavailable(String reason) ->
                     throw new RefusedException(AccessRefusals.cannotCheck(reason));
             case Authentication.Denied(String reason) -> {

@@ -49,10 +49,8 @@ public final class AccessInterceptor implements ServerInterceptor {
         Caller caller = Caller.of(call, headers);
         CallAccess rights;
         try {
-            rights = access.accessOf(access.logIn(caller), caller.address());
-            MethodRights.of(method)
-                    .ifPresent(needed ->
-                            rights.require(needed, String.valueOf(method.getBareMethodName())));
+            rights = access.logIn(caller);
+            rights.require(method);
         } catch (RefusedException e) {
             e.refusal().end(call::close);
             return new ServerCall.Listener<>() {};

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.access;
 
 import io.grpc.Context;
+import io.grpc.MethodDescriptor;
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.StreamCondition;
@@ -72,6 +73,14 @@ public final class CallAccess {
     /// {@return the user}
     public User user() {
         return user;
+    }
+
+    /// Checks that a role of the user allows a method.
+    ///
+    /// @throws RefusedException if not
+    public void require(MethodDescriptor<?, ?> method) {
+        MethodRights.of(method)
+                .ifPresent(needed -> require(needed, String.valueOf(method.getBareMethodName())));
     }
 
     /// Checks that a role of the user has a permission.

@@ -29,16 +29,13 @@ public record Caller(Credentials credentials, String address) {
         return caller;
     }
 
-    /// {@return the caller for which this node makes a call, or else the one at its other end}
+    /// {@return the caller at the other end of a call}
     static Caller of(ServerCall<?, ?> call, Metadata headers) {
-        Caller represented = KEY.get();
-        return represented != null
-                ? represented
-                : new Caller(
-                        Credentials.ofGrpc(
-                                headers.get(AUTHORIZATION),
-                                call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)),
-                        address(call));
+        return new Caller(
+                Credentials.ofGrpc(
+                        headers.get(AUTHORIZATION),
+                        call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)),
+                address(call));
     }
 
     private static String address(ServerCall<?, ?> call) {

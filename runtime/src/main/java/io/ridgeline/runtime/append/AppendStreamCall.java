@@ -9,6 +9,7 @@ import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.append.message.AppendRequestParser;
 import io.ridgeline.runtime.append.message.AppendResponseWriter;
 import io.ridgeline.runtime.append.message.ParsedAppend;
+import io.ridgeline.runtime.call.CallFailure;
 import io.ridgeline.runtime.call.RequestLimiter;
 import io.ridgeline.runtime.call.TrackedCall;
 import io.ridgeline.runtime.call.UnreadResponse;

@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.call;
 
-import io.grpc.Context;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -21,31 +20,32 @@ public final class CallMemory {
     /// keep applications from loading their streams.
     private static final int RESERVE_DIVISOR = 16;
 
-    /// Whether another protocol makes the current gRPC call for its client.
-    public static final Context.Key<Boolean> IS_TRANSLATED =
-            Context.keyWithDefault("ridgeline-call-is-translated", false);
-
     private final MemoryShare share;
     private final int fixedBytes;
+    private final boolean isEndless;
     private long takenBytes;
     private boolean isReleased;
 
     /// Takes nothing yet.
     ///
     /// @param isTranslated whether the call is of another protocol than our gRPC API
-    public CallMemory(MemoryShare share, boolean isTranslated) {
+    /// @param isEndless whether it is a subscription or a member
+    public CallMemory(MemoryShare share, boolean isTranslated, boolean isEndless) {
+        this.isEndless = isEndless;
         this.share = share;
         fixedBytes = CALL_BYTES + (isTranslated ? FRONT_BYTES : 0);
     }
 
-    /// Takes the memory for the call, unless it has ended.
+    /// Takes the memory for the call, or for further parts of it, unless it has ended.
     ///
     /// @param partitions the number of partitions that it merges
     /// @param filterBytes the heap of its filter
-    /// @param isEndless whether it is a subscription or a member
     /// @throws RefusedException if the share is exhausted
-    public synchronized void take(int partitions, long filterBytes, boolean isEndless) {
-        long bytes = fixedBytes + (long) partitions * PARTITION_BYTES + filterBytes;
+    public synchronized void take(int partitions, long filterBytes) {
+        long bytes =
+                (takenBytes == 0 ? fixedBytes : 0)
+                        + (long) partitions * PARTITION_BYTES
+                        + filterBytes;
         long limit = share.limitBytes() - (isEndless ? share.limitBytes() / RESERVE_DIVISOR : 0);
         if (isReleased) {
             return;
@@ -55,7 +55,7 @@ public final class CallMemory {
                     "this node has no memory for another %s, which needs %,d KiB of %,d KiB for all; use another node, or raise RIDGELINE_HEAP"
                             .formatted(
                                     isEndless ? "subscription or member" : "read",
-                                    Math.ceilDiv(bytes, 1_024),
+                                    Math.ceilDiv(takenBytes + bytes, 1_024),
                                     limit / 1_024));
         }
         takenBytes += bytes;

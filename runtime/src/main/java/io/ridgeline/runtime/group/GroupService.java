@@ -5,10 +5,10 @@ import static io.ridgeline.runtime.group.leader.GroupRefusals.requireAtMost;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.Context;
-import io.grpc.ServerCall;
 import io.ridgeline.api.v1.AwaitGroupRequest;
 import io.ridgeline.api.v1.AwaitGroupResponse;
 import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.CreateGroupRequest;
 import io.ridgeline.api.v1.DeleteGroupRequest;
 import io.ridgeline.api.v1.ErrorCode;
@@ -29,6 +29,7 @@ import io.ridgeline.api.v1.SkipParkedEventsRequest;
 import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.leader.Group;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.call.CallMemory;
 import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.group.feed.GroupOrigin;
@@ -40,6 +41,8 @@ import io.ridgeline.runtime.group.leader.LeaderLink;
 import io.ridgeline.runtime.group.leader.LeaderRequest;
 import io.ridgeline.runtime.group.leader.LeaderRequest.Kind;
 import io.ridgeline.runtime.group.leader.ParkedErrors;
+import io.ridgeline.runtime.group.member.MemberCall;
+import io.ridgeline.runtime.group.member.MemberClient;
 import io.ridgeline.runtime.group.member.MemberDependencies;
 import io.ridgeline.runtime.group.member.Members;
 import io.ridgeline.runtime.memory.MemoryShare;
@@ -47,7 +50,6 @@ import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.wire.EncodedMessage;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -90,14 +92,11 @@ public final class GroupService {
     private final Semaphore requests = new Semaphore(REQUESTS_MAX);
 
     /// @param memory for the events of all members
-    /// @param callMemory for the calls of members
+
     /// @param history the time for which old checkpoints are kept
     public GroupService(
-            NodeContext context,
-            ReadService reads,
-            MemoryShare memory,
-            MemoryShare callMemory,
-            Duration history) {
+            NodeContext context, ReadService reads, MemoryShare memory, Duration history) {
+
         this.context = context;
         this.reads = reads;
         watcher = new NewEventWatcher(context, reads);
@@ -112,8 +111,7 @@ public final class GroupService {
                         places,
                         leader,
                         context.threads().timer("group-members"),
-                        memory,
-                        callMemory);
+                        memory);
     }
 
     /// Adds a partition of clients, before its loop serves it.
@@ -138,25 +136,28 @@ public final class GroupService {
         return leader.loop().statuses();
     }
 
-    /// {@return the listener for a `Consume` call}
+    /// {@return the call of a new member}
     ///
+    /// @param memory counts the call once it has joined
     /// @param onCreated gets the result if the member asks to create its group
-    public ServerCall.Listener<ConsumeRequest> consume(
-            ServerCall<ConsumeRequest, EncodedMessage> call,
+    public MemberCall consume(
+            MemberClient client,
+            CallAccess caller,
+            CallMemory memory,
             BiConsumer<CreateGroupRequest, GroupChange> onCreated) {
-        CallAccess caller = CallAccess.current();
-        try {
-            return members.consume(call, forMembers, join -> admit(join, caller, onCreated));
-        } catch (RefusedException e) {
-            e.refusal().end(call::close);
-            return new ServerCall.Listener<>() {};
-        }
+        return members.consume(
+                client,
+                caller.address(),
+                memory,
+                forMembers,
+                join -> admit(join, caller, onCreated));
     }
 
     private CompletableFuture<Members.Admission> admit(
             ConsumeRequest.Join join,
             CallAccess caller,
             BiConsumer<CreateGroupRequest, GroupChange> onCreated) {
+        caller.require(ConsumerGroupsGrpc.getConsumeMethod());
         if (join.hasCreate()) {
             CreateGroupRequest create =
                     join.getCreate().toBuilder().setGroup(join.getGroup()).build();

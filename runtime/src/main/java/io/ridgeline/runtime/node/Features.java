@@ -99,11 +99,7 @@ public record Features(
                 new LayoutCalls(context, monitoringQueries),
                 new BackupCalls(context, reads, commands),
                 new GroupService(
-                        context,
-                        reads,
-                        memory.share(MemoryUse.GROUPS),
-                        memory.share(MemoryUse.SUBSCRIPTIONS),
-                        config.groups().history()));
+                        context, reads, memory.share(MemoryUse.GROUPS), config.groups().history()));
     }
 
     /// Adds a partition of clients, before its loop serves it.

@@ -67,9 +67,9 @@ public final class ReadTask<N extends MessageLite> {
         this.unread = unread.apply(this::wake);
     }
 
-    /// Runs an action once the task has ended for any reason.
-    public void whenEnded(Runnable action) {
-        CompletableFuture<?> _ = ended.thenRun(action);
+    /// {@return a future that completes once the task has ended for any reason}
+    public CompletableFuture<?> ended() {
+        return ended;
     }
 
     /// Continues the task.

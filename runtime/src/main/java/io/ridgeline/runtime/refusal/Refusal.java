@@ -1,7 +1,6 @@
 package io.ridgeline.runtime.refusal;
 
 import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -13,11 +12,9 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /// An error of the API. It either ends a call, or is the result of one append in an `AppendStream`
 /// call.
@@ -203,50 +200,5 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
     /// {@return the error that a part of a response describes}
     public static Refusal from(Error error) {
         return of(error.getCode(), error.getMessage(), error.getMetadataMap());
-    }
-
-    /// {@return the error with which a call to this node has failed} A failure that [#toException]
-    /// has not made leaves the outcome of a write unknown.
-    public static Refusal from(Throwable error) {
-        if (error instanceof RefusedException refused) {
-            return refused.refusal();
-        }
-        Status status = Status.fromThrowable(error);
-        String message =
-                Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
-        ErrorInfo info = infoOf(error);
-        if (info != null) {
-            return of(ErrorCode.valueOf(info.getReason()), message, info.getMetadataMap());
-        }
-        return of(
-                switch (status.getCode()) {
-                    case DEADLINE_EXCEEDED -> ErrorCode.TIMEOUT;
-                    case CANCELLED, UNAVAILABLE -> ErrorCode.INDETERMINATE;
-                    default -> ErrorCode.INTERNAL;
-                },
-                message);
-    }
-
-    /// {@return whether [#toException] has made an error; false for a call that was reset}
-    public static boolean isRefusal(Throwable error) {
-        return infoOf(error) != null;
-    }
-
-    /// {@return the name of the code in an error that [#toException] has made; else that of its
-    /// gRPC status}
-    public static String codeOf(Throwable error) {
-        ErrorInfo info = infoOf(error);
-        return info == null ? Status.fromThrowable(error).getCode().name() : info.getReason();
-    }
-
-    private static @Nullable ErrorInfo infoOf(Throwable error) {
-        com.google.rpc.Status status = StatusProto.fromThrowable(error);
-        try {
-            return status == null || status.getDetailsCount() == 0
-                    ? null
-                    : ErrorInfo.parseFrom(status.getDetails(0).getValue());
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("not a refusal", e);
-        }
     }
 }

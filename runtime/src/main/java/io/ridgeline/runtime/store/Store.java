@@ -1,23 +1,29 @@
 package io.ridgeline.runtime.store;
 
 import com.google.protobuf.MessageLite;
+import io.grpc.MethodDescriptor;
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendAcrossResponse;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
+import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.GetEventResponse;
 import io.ridgeline.api.v1.ReadResponse;
+import io.ridgeline.api.v1.RetentionGrpc;
 import io.ridgeline.api.v1.SetStreamMetadataRequest;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.runtime.access.CallAccess;
-import io.ridgeline.runtime.access.Credentials;
+import io.ridgeline.runtime.access.Caller;
+import io.ridgeline.runtime.access.OpenCalls;
 import io.ridgeline.runtime.access.Permission;
 import io.ridgeline.runtime.call.CallMemory;
 import io.ridgeline.runtime.call.UnaryResponses;
+import io.ridgeline.runtime.group.member.MemberCall;
+import io.ridgeline.runtime.group.member.MemberClient;
 import io.ridgeline.runtime.read.BoundsReading;
 import io.ridgeline.runtime.read.EventLookupReading;
 import io.ridgeline.runtime.read.EventReceiver;
@@ -28,43 +34,44 @@ import io.ridgeline.runtime.read.ReadTask;
 import io.ridgeline.runtime.read.Reading;
 import io.ridgeline.runtime.read.scan.ScanContext;
 import io.ridgeline.runtime.read.scan.ScanRequest;
+import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.StoredEvent;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The appends and reads of one caller, with its rights and the limits of the node (decision 63).
-/// Thread-safe; no method blocks.
+/// The appends, reads and commands of one caller, with its rights and the limits of the node
+/// (decision 63). Thread-safe; no method blocks.
 ///
 /// Futures complete on the threads of the node, so the code that continues them must not block.
 /// [UnaryResponses#refusal] tells the error for one that has failed.
 public final class Store {
+    private static final String SUBSCRIBE = "Subscribe";
+
     private final Stores node;
     private final CallAccess access;
-    private final @Nullable Credentials watched;
-    private final boolean isTranslated;
+    private final @Nullable Caller translated;
     private final boolean isLocalOnly;
     private final long deadlineNanos;
 
     /// Completes once the latest append has reached its shard, or was refused.
     private CompletableFuture<?> submitted = CompletableFuture.completedFuture(true);
 
-    /// @param watched the login that must stay valid during reads; null if the front watches it
+    /// @param translated the caller of another protocol, whose login the store keeps checking; null
+    ///   for a call of our gRPC API
     Store(
             Stores node,
             CallAccess access,
-            @Nullable Credentials watched,
-            boolean isTranslated,
+            @Nullable Caller translated,
             boolean isLocalOnly,
             long deadlineNanos) {
         this.node = node;
         this.access = access;
-        this.watched = watched;
-        this.isTranslated = isTranslated;
+        this.translated = translated;
         this.isLocalOnly = isLocalOnly;
         this.deadlineNanos = deadlineNanos;
     }
@@ -72,6 +79,17 @@ public final class Store {
     /// {@return the name of the user}
     public String user() {
         return access.user().name();
+    }
+
+    /// {@return a store of the same caller that gives up sooner}
+    public Store within(long timeoutNanos) {
+        long now = System.nanoTime();
+        return new Store(
+                node,
+                access,
+                translated,
+                isLocalOnly,
+                now + Math.min(timeoutNanos, deadlineNanos - now));
     }
 
     /// Appends a transaction. Appends to one partition keep the order of these calls, although none
@@ -86,10 +104,13 @@ public final class Store {
         CompletableFuture<EncodedMessage> result = new CompletableFuture<>();
         submitted =
                 submitted
-                        .thenCompose(_ -> {
-                            access.require(Permission.WRITE, "Append");
-                            return node.appends().submit(request, access, deadlineNanos, result);
-                        })
+                        .thenCompose(_ ->
+                                node.appends()
+                                        .submit(
+                                                request,
+                                                permitted(EventStoreGrpc.getAppendMethod()),
+                                                deadlineNanos,
+                                                result))
                         .handle((_, failure) ->
                                 failure != null && result.completeExceptionally(failure));
         return result;
@@ -103,21 +124,58 @@ public final class Store {
 
     /// Does the same with the encoded request and response.
     public CompletableFuture<EncodedMessage> appendAcross(byte[] request) {
-        return write(
-                "AppendAcross", () -> node.appends().appendAcross(request, access, deadlineNanos));
+        return run(
+                EventStoreGrpc.getAppendAcrossMethod(),
+                caller -> node.appends().appendAcross(request, caller, deadlineNanos));
     }
 
     /// Appends the metadata of a stream, and puts its limits into force.
     public CompletableFuture<AppendResponse> setMetadata(SetStreamMetadataRequest request) {
-        return write("SetStreamMetadata", () -> node.retention().setMetadata(request, access));
+        return run(
+                RetentionGrpc.getSetStreamMetadataMethod(),
+                caller -> node.retention().setMetadata(request, caller));
     }
 
-    private <R> CompletableFuture<R> write(String method, Supplier<CompletableFuture<R>> write) {
-        return CompletableFuture.completedFuture(true)
-                .thenCompose(_ -> {
-                    access.require(Permission.WRITE, method);
-                    return write.get();
-                });
+    /// Runs one of the [Commands].
+    public <Q, R> CompletableFuture<R> command(MethodDescriptor<Q, R> method, Q request) {
+        return run(method, caller -> node.commands().run(method, request, caller));
+    }
+
+    private <R> CompletableFuture<R> run(
+            MethodDescriptor<?, ?> method, Function<CallAccess, CompletableFuture<R>> work) {
+        return CompletableFuture.completedFuture(method)
+                .thenApply(this::permitted)
+                .thenCompose(work);
+    }
+
+    /// A translated request may have taken long to arrive, so its login is checked again.
+    private CallAccess permitted(MethodDescriptor<?, ?> method) {
+        CallAccess present = translated == null ? access : node.access().logIn(translated);
+        present.require(method);
+        return present;
+    }
+
+    /// Makes the caller a member of the group that its first message names.
+    public MemberCall consume(MemberClient client) {
+        CallMemory memory = new CallMemory(node.callMemory(), translated != null, true);
+        MemberCall member =
+                node.groups()
+                        .consume(
+                                client,
+                                access,
+                                memory,
+                                (request, change) ->
+                                        node.commands().onJoined(request, change, access));
+        watchLogin(member::end, member::cancel, member.done());
+        return member;
+    }
+
+    private void watchLogin(Consumer<Refusal> end, Runnable reset, CompletableFuture<?> ended) {
+        if (translated != null && node.access().isEnabled()) {
+            OpenCalls.OpenCall call =
+                    node.logins().add(translated.credentials(), access.user(), end, reset);
+            CompletableFuture<?> _ = ended.thenRun(call::close);
+        }
     }
 
     /// Begins a read of existing events.
@@ -128,7 +186,7 @@ public final class Store {
     /// Begins a subscription.
     public ReadTask<?> subscribe(SubscribeRequest request, EventReceiver<SubscribeFrame> receiver) {
         return start(
-                "Subscribe",
+                SUBSCRIBE,
                 receiver,
                 (task, context) ->
                         node.subscriptions()
@@ -173,16 +231,20 @@ public final class Store {
             BiFunction<ReadTask<N>, ScanContext, Reading<N>> reading) {
         ReadService reads = node.reads();
         ReadScope scope = reads.scope(isLocalOnly);
-        CallMemory memory = new CallMemory(node.callMemory(), isTranslated);
+        CallMemory memory =
+                new CallMemory(node.callMemory(), translated != null, method.equals(SUBSCRIBE));
 
         ReadTask<N> task =
                 new ReadTask<>(
                         receiver,
                         scope.executor(),
                         reads.settings().pageBytes(),
-                        wake -> node.unreadResponses().open(wake, receiver::reset, isTranslated),
+                        wake ->
+                                node.unreadResponses()
+                                        .open(wake, receiver::reset, translated != null),
                         started -> {
                             access.require(Permission.READ, method);
+                            memory.take(0, 0);
                             return reading.apply(
                                     started,
                                     reads.context(
@@ -192,11 +254,8 @@ public final class Store {
                                             started::wake,
                                             memory));
                         });
-        task.whenEnded(memory::release);
-        if (watched != null && node.access().isEnabled()) {
-            task.whenEnded(
-                    node.logins().add(watched, access.user(), task::end, receiver::reset)::close);
-        }
+        CompletableFuture<?> _ = task.ended().thenRun(memory::release);
+        watchLogin(task::end, receiver::reset, task.ended());
         task.wake();
         return task;
     }

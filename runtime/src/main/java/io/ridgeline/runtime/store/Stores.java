@@ -6,9 +6,9 @@ import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.access.Caller;
 import io.ridgeline.runtime.access.OpenCalls;
-import io.ridgeline.runtime.access.User;
 import io.ridgeline.runtime.append.AppendService;
 import io.ridgeline.runtime.call.UnreadResponses;
+import io.ridgeline.runtime.group.GroupService;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.retention.RetentionService;
@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Gives each caller its [Store]. Thread-safe.
 ///
-/// @param logins ends the reads of users who lose their rights
+/// @param logins ends the long calls of users who lose their rights
 /// @param unreadResponses shared by all calls of the node
 /// @param callMemory for reads and subscriptions themselves
 public record Stores(
@@ -25,34 +25,31 @@ public record Stores(
         RetentionService retention,
         ReadService reads,
         Subscriptions subscriptions,
+        GroupService groups,
+        Commands commands,
         AccessControl access,
         OpenCalls logins,
         UnreadResponses unreadResponses,
         MemoryShare callMemory) {
     private static final long NO_DEADLINE_NANOS = TimeUnit.DAYS.toNanos(365);
 
-    /// {@return the store for a caller of a front other than gRPC}
+    /// {@return the store for a caller of another protocol than ours} It has the deadline of the
+    /// current gRPC call, if there is one.
     ///
-    /// @throws RefusedException if its login is not accepted
+    /// @throws RefusedException if the login is not accepted
     public Store logIn(Caller caller) {
-        User user = access.logIn(caller);
-        return new Store(
-                this,
-                access.accessOf(user, caller.address()),
-                caller.credentials(),
-                true,
-                false,
-                System.nanoTime() + NO_DEADLINE_NANOS);
+        return new Store(this, access.logIn(caller), caller, false, callDeadlineNanos());
     }
 
-    /// {@return the store for the current gRPC call, with its deadline} The gRPC server has checked
-    /// the login, and goes on watching it.
-    ///
-    /// @param isTranslated whether the call is of another protocol than ours
-    /// @param isLocalOnly whether it reads only the replicas of this node
-    public Store ofCurrentCall(boolean isTranslated, boolean isLocalOnly) {
-        return new Store(
-                this, CallAccess.current(), null, isTranslated, isLocalOnly, callDeadlineNanos());
+    /// {@return the store for the current call of our gRPC API} The gRPC server has checked the
+    /// login, and goes on watching it.
+    public Store ofCurrentCall() {
+        return ofCurrentCall(false);
+    }
+
+    /// {@return the same, which may be limited to the replicas of this node}
+    public Store ofCurrentCall(boolean isLocalOnly) {
+        return new Store(this, CallAccess.current(), null, isLocalOnly, callDeadlineNanos());
     }
 
     /// {@return the deadline of the current gRPC call, or a distant time}

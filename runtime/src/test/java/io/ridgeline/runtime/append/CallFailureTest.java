@@ -10,6 +10,7 @@ import io.ridgeline.api.v1.AppendStreamRequest;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.append.message.AppendLimits;
 import io.ridgeline.runtime.append.message.ParsedAppend;
+import io.ridgeline.runtime.call.CallFailure;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
@@ -62,10 +63,11 @@ class CallFailureTest {
     }
 
     @Test
-    void anInternalErrorEndsAnAppendCall() {
-        var listener = new AppendCall(call, dependencies, Long.MAX_VALUE).start();
-        listener.onMessage(REQUEST.toByteArray());
-        listener.onHalfClose();
+    void aFailedStepEndsItsCall() {
+        call.failed = true;
+        CallFailure.endOnFailure(
+                call,
+                CompletableFuture.failedFuture(new IllegalArgumentException("cannot be written")));
 
         assertThat(call.closed).extracting(Status::getCode).containsExactly(Status.Code.INTERNAL);
     }
@@ -88,9 +90,8 @@ class CallFailureTest {
     @Test
     void aCancelledCallIsNotClosedAgain() {
         call.cancelled = true;
-        var listener = new AppendCall(call, dependencies, Long.MAX_VALUE).start();
-        listener.onMessage(REQUEST.toByteArray());
-        listener.onHalfClose();
+        call.failed = true;
+        CallFailure.end(call, new IllegalArgumentException("cannot be written"));
 
         assertThat(call.closed).isEmpty();
     }
@@ -98,7 +99,7 @@ class CallFailureTest {
     /// A call that fails at its first answer.
     private static final class Call extends RecordingServerCall<byte[]> {
         boolean cancelled;
-        private boolean failed;
+        boolean failed;
 
         private void failOnce() {
             if (!failed) {

@@ -87,7 +87,7 @@ class ReadTaskTest {
     void aTaskCanBeEndedWhileItsClientReadsNothing() {
         client.stallsAfterPage = true;
         run("event");
-        task.whenEnded(() -> happened.add("ended"));
+        var _ = task.ended().thenRun(() -> happened.add("ended"));
         task.end(Refusal.stopping());
         run();
         assertThat(happened).containsExactly("page of 10", "released", "ended", "NOT_READY");

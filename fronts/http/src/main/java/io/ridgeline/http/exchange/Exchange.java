@@ -1,10 +1,6 @@
 package io.ridgeline.http.exchange;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
 import io.ridgeline.runtime.access.Caller;
 import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.read.EventReceiver;
@@ -12,7 +8,6 @@ import io.ridgeline.runtime.read.ReadTask;
 import io.ridgeline.runtime.store.Store;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.WorkerExecutor;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
@@ -23,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /// A request of a known user, with its way to the store. Confined to the event loop of the request,
 /// on which its futures complete.
@@ -31,16 +25,10 @@ public final class Exchange {
     /// The user of a request.
     ///
     /// @param store appends and reads with the rights of that user
-    /// @param commands opens the gRPC API for everything else, with the same rights
-    public record Login(Caller caller, Store store, Supplier<Channel> commands) {
+    public record Login(Caller caller, Store store) {
         /// {@return the name of the user}
         public String user() {
             return store.user();
-        }
-
-        /// {@return a channel for commands}
-        public Channel api() {
-            return commands.get();
         }
     }
 
@@ -161,27 +149,9 @@ public final class Exchange {
                         Future.failedFuture(new Problem(UnaryResponses.refusal(failure))));
     }
 
-    /// {@return the result of a command of the gRPC API}
+    /// {@return the result of a command}
     public <Q, R> Future<R> call(MethodDescriptor<Q, R> method, Q request) {
-        Promise<R> result = Promise.promise();
-        ClientCalls.asyncUnaryCall(
-                login.api().newCall(method, CallOptions.DEFAULT.withExecutor(this::execute)),
-                request,
-                new StreamObserver<>() {
-                    @Override
-                    public void onNext(R response) {
-                        result.complete(response);
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        result.tryFail(Problem.of(failure));
-                    }
-
-                    @Override
-                    public void onCompleted() {}
-                });
-        return result.future();
+        return ask(store -> store.command(method, request));
     }
 
     /// Sends a read or subscription as the body, as fast as the client takes it.

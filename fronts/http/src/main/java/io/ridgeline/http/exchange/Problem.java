@@ -1,6 +1,5 @@
 package io.ridgeline.http.exchange;
 
-import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.forms.ErrorKinds;
@@ -39,7 +38,7 @@ public final class Problem extends RuntimeException {
     public static Problem of(Throwable failure) {
         return switch (failure) {
             case Problem problem -> problem;
-            case StatusRuntimeException _, RefusedException _ -> new Problem(Refusal.from(failure));
+            case RefusedException refused -> new Problem(refused.refusal());
             default -> {
                 LOG.error("internal error in the HTTP API", failure);
                 yield new Problem(

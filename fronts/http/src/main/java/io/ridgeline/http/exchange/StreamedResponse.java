@@ -201,8 +201,12 @@ public final class StreamedResponse<N> implements EventReceiver<N> {
 
     private void whileOpen(Runnable action) {
         exchange.execute(() -> {
-            if (!done.future().isComplete()) {
-                action.run();
+            try {
+                if (!done.future().isComplete()) {
+                    action.run();
+                }
+            } catch (RuntimeException e) {
+                done.tryFail(e);
             }
         });
     }

@@ -1,17 +1,15 @@
 package io.ridgeline.http.group;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
-import io.grpc.Status;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ConsumeResponse;
-import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.Problem;
+import io.ridgeline.runtime.group.member.MemberCall;
+import io.ridgeline.runtime.group.member.MemberClient;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.wire.EncodedMessage;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -20,9 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A member of a group, on behalf of an HTTP client: it keeps a `Consume` call alive between
+/// A member of a group, on behalf of an HTTP client: it keeps a call of the store alive between
 /// requests. Confined to the event loop on which it has joined.
-final class Member extends ClientCall.Listener<ConsumeResponse> {
+final class Member implements MemberClient {
     private static final long HEARTBEAT_MILLIS = 1_000;
     private static final int DEFAULT_BATCH_EVENTS = 100;
 
@@ -32,7 +30,7 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
     private final String group;
     private final String user;
     private final Context context;
-    private final ClientCall<ConsumeRequest, ConsumeResponse> call;
+    private final MemberCall call;
     private final MemoryShare memory;
     private final long timeoutNanos;
     private final Promise<Void> joined = Promise.promise();
@@ -70,13 +68,7 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
         user = exchange.login().user();
         context = exchange.context();
         timeoutNanos = timeout.toNanos();
-        call =
-                exchange.login()
-                        .api()
-                        .newCall(
-                                ConsumerGroupsGrpc.getConsumeMethod(),
-                                CallOptions.DEFAULT.withExecutor(
-                                        task -> context.runOnContext(_ -> task.run())));
+        call = exchange.login().store().consume(this);
     }
 
     /// Any thread may ask.
@@ -94,9 +86,8 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
 
     Future<Void> join(ConsumeRequest.Join.Builder join) {
         batchEventsMax = join.getBatchEvents() == 0 ? DEFAULT_BATCH_EVENTS : join.getBatchEvents();
-        call.start(this, new Metadata());
-        call.request(1);
-        call.sendMessage(ConsumeRequest.newBuilder().setJoin(join.setGroup(group)).build());
+
+        call.onMessage(ConsumeRequest.newBuilder().setJoin(join.setGroup(group)).build());
         heartbeatTimer = context.owner().setPeriodic(HEARTBEAT_MILLIS, _ -> beat());
         return joined.future();
     }
@@ -107,7 +98,7 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
                 && System.nanoTime() - heardAtNanos > timeoutNanos) {
             timeOut();
         } else if (!isLeaving) {
-            call.sendMessage(ConsumeRequest.getDefaultInstance());
+            call.onMessage(ConsumeRequest.getDefaultInstance());
         }
     }
 
@@ -118,7 +109,8 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
             var _ = leave();
         } else if (!isLeaving) {
             isLeaving = true;
-            call.cancel("the member has timed out", null);
+            call.cancel();
+            close(Members.lost(group));
         }
     }
 
@@ -224,7 +216,7 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
 
     private void answer(Fetched batch, ConsumeRequest.Ack.Builder ack) {
         fetched = null;
-        call.sendMessage(
+        call.onMessage(
                 ConsumeRequest.newBuilder()
                         .setAck(ack.setBatch(batch.id()).setGeneration(batch.generation()))
                         .build());
@@ -241,15 +233,27 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
     private Future<Void> leave() {
         if (!isLeaving) {
             isLeaving = true;
-            call.halfClose();
+            call.leave();
         }
         return ended();
     }
 
     @Override
-    public void onMessage(ConsumeResponse message) {
-        call.request(1);
-        if (message.hasJoined()) {
+    public void onResponse(EncodedMessage response) {
+        ConsumeResponse message = response.as(ConsumeResponse.parser());
+        context.runOnContext(_ -> take(message));
+    }
+
+    @Override
+    public void onEnd(@Nullable Refusal failure, boolean hasUnread) {
+        context.runOnContext(
+                _ -> close(failure == null ? Members.lost(group) : new Problem(failure)));
+    }
+
+    private void take(ConsumeResponse message) {
+        if (ended.future().isComplete()) {
+            return;
+        } else if (message.hasJoined()) {
             heardAtNanos = System.nanoTime();
             joined.tryComplete();
         } else if (message.hasBatch()) {
@@ -261,18 +265,14 @@ final class Member extends ClientCall.Listener<ConsumeResponse> {
         }
     }
 
-    @Override
-    public void onClose(Status status, Metadata trailers) {
+    private void close(Problem reason) {
         isLeaving = true;
         context.owner().cancelTimer(heartbeatTimer);
         dropReady();
-        ended.complete();
+        ended.tryComplete();
         // A failed join says why. Later, the cure is always to join again, which then says why if
         // it fails.
-        joined.tryFail(
-                status.isOk()
-                        ? Members.lost(group)
-                        : Problem.of(status.asRuntimeException(trailers)));
+        joined.tryFail(reason);
         if (waiting != null) {
             waiting.tryFail(Members.lost(group));
         }

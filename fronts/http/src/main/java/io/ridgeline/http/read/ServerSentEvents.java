@@ -104,7 +104,9 @@ final class ServerSentEvents implements StreamedResponse.Format<SubscribeFrame> 
                                         .setSequence(event.content().sequence())
                                         .build()));
         if (isWanted.test(event)) {
-            write(new Message(lastId, jsonOf(event)), out);
+            out.writeRaw("id: " + lastId + "\ndata: ");
+            StoredEventJson.of(event).write(out);
+            out.writeRaw("\n\n");
         }
     }
 

@@ -1,7 +1,6 @@
 package io.ridgeline.http.read;
 
 import com.google.protobuf.ByteString;
-import io.ridgeline.admin.json.EventJson;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.Consistency;
@@ -17,6 +16,7 @@ import io.ridgeline.http.exchange.Parameters;
 import io.ridgeline.http.selection.Places;
 import io.ridgeline.http.selection.StreamAddress;
 import io.ridgeline.runtime.read.scan.ScanRequest;
+import io.ridgeline.runtime.wire.StoredEvent;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import java.util.Optional;
@@ -97,23 +97,29 @@ final class StreamReads {
         return stream.bounds(exchange)
                 .compose(bounds ->
                         exchange.ask(
-                                store -> store.first(including(bounds, last), StoredEventJson::of)))
+                                store -> store.first(including(bounds, last), StreamMetadata::new)))
                 .onSuccess(found ->
                         found.ifPresentOrElse(
                                 event -> sendMetadata(exchange, event),
                                 () -> exchange.reply().send(200, new JsonFields())));
     }
 
-    private static void sendMetadata(Exchange exchange, EventJson event) {
-        boolean isSkipped = event.type().equals(ReservedNames.SKIPPED_TYPE);
-        if (isAnsweredByTag(exchange, event.version(), !isSkipped)) {
+    private record StreamMetadata(long version, boolean isSkipped, ByteString json) {
+        StreamMetadata(StoredEvent event) {
+            this(
+                    event.content().version(),
+                    event.content().type().equals(ReservedNames.SKIPPED_TYPE),
+                    ByteString.copyFrom(event.content().data()));
+        }
+    }
+
+    private static void sendMetadata(Exchange exchange, StreamMetadata event) {
+        if (isAnsweredByTag(exchange, event.version(), !event.isSkipped())) {
             return;
-        } else if (isSkipped) {
+        } else if (event.isSkipped()) {
             exchange.reply().send(200, new JsonFields());
         } else {
-            exchange.reply()
-                    .type(MediaTypes.JSON)
-                    .send(200, ByteString.copyFrom(event.data()).toByteArray());
+            exchange.reply().type(MediaTypes.JSON).send(200, event.json().toByteArray());
         }
     }
 

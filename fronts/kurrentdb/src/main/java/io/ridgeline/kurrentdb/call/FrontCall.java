@@ -3,7 +3,6 @@ package io.ridgeline.kurrentdb.call;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
-import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
@@ -16,7 +15,6 @@ import io.ridgeline.runtime.call.RequestLimiter;
 import io.ridgeline.runtime.call.TrackedCall;
 import io.ridgeline.runtime.call.UnreadResponse;
 import io.ridgeline.runtime.config.RidgelineConfig;
-import io.ridgeline.runtime.local.LocalApi;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.node.Node;
@@ -53,7 +51,7 @@ public final class FrontCall {
     private final @Nullable String connectionName;
     private final Node node;
     private final Stores stores;
-    private final LocalApi api;
+
     private final Context context = Context.current();
     private final TrackedCall tracked = Objects.requireNonNull(TrackedCall.current());
     private final MemoryShare requestMemory;
@@ -77,17 +75,12 @@ public final class FrontCall {
 
     private @Nullable CompletableFuture<?> followedEnd;
 
-    private FrontCall(
-            ServerCall<byte[], byte[]> call,
-            Metadata headers,
-            Node node,
-            Stores stores,
-            LocalApi api) {
+    private FrontCall(ServerCall<byte[], byte[]> call, Metadata headers, Node node, Stores stores) {
         this.stores = stores;
         connectionName = headers.get(CONNECTION_NAME);
         this.call = call;
         this.node = node;
-        this.api = api;
+
         requestMemory = node.features().memory().share(MemoryUse.REQUESTS);
         unread = node.features().unreadResponses().forCurrentCall(() -> {});
     }
@@ -98,9 +91,8 @@ public final class FrontCall {
             Metadata headers,
             Node node,
             Stores stores,
-            LocalApi api,
             Consumer<FrontCall> handler) {
-        FrontCall front = new FrontCall(call, headers, node, stores, api);
+        FrontCall front = new FrontCall(call, headers, node, stores);
         front.tracked.onRefused(
                 refusal -> front.fail(ClientErrors.of(front.earlyRefusals.apply(refusal))));
         call.request(1);
@@ -136,12 +128,7 @@ public final class FrontCall {
 
     /// {@return the store, with the rights of the caller}
     public LocalStore store() {
-        return new LocalStore(this, stores.ofCurrentCall(true, false));
-    }
-
-    /// {@return the node's own API for groups, with the rights of the caller}
-    public Channel commands() {
-        return api.channel(Caller.current());
+        return new LocalStore(this, stores.logIn(Caller.current()));
     }
 
     /// {@return the node's configuration}

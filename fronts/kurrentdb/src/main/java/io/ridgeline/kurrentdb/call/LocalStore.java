@@ -1,11 +1,8 @@
 package io.ridgeline.kurrentdb.call;
 
-import io.grpc.CallOptions;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
@@ -38,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// @param call the call on whose behalf the node is asked
 /// @param store has the rights of that call
 public record LocalStore(FrontCall call, Store store) {
-    /// {@return the result of one attempt}
+    /// {@return the result of an attempt that has begun}
     public static <R> R await(CompletableFuture<R> attempt, Deadline deadline) {
         try {
             return attempt.get(deadline.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS);
@@ -48,36 +45,32 @@ public record LocalStore(FrontCall call, Store store) {
         } catch (TimeoutException _) {
             throw RefusedException.of(
                     ErrorCode.TIMEOUT,
-                    "the node has not answered in time; a write may have happened: repeat it with the same event ids");
+                    "the node has not answered in time; if this was a write, it may have happened: repeat it with the same event ids");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw Status.CANCELLED.withCause(e).asRuntimeException();
         }
     }
 
-    /// {@return the response to a command for groups that is safe to repeat} Rides out a takeover.
-    public <Q, R> R command(MethodDescriptor<Q, R> method, Q request) {
-        Retries retries = new Retries(call, call.deadline());
-        return retries.run(() -> {
-            try {
-                return ClientCalls.blockingUnaryCall(
-                        call.commands(),
-                        method,
-                        CallOptions.DEFAULT.withDeadline(retries.deadline()),
-                        request);
-            } catch (StatusRuntimeException e) {
-                throw new RefusedException(Refusal.from(e));
-            }
-        });
+    /// {@return the result of one attempt, which the store gives up at the deadline}
+    public <R> R attempt(Function<Store, CompletableFuture<R>> request, Deadline deadline) {
+        return await(
+                request.apply(store.within(deadline.timeRemaining(TimeUnit.NANOSECONDS))),
+                deadline);
     }
 
-    /// {@return the result of a lookup} Rides out a takeover.
+    /// {@return the result of a request that is safe to repeat} Rides out a takeover.
     ///
     /// @param clientDeadline null for none
-    public <R> R lookUp(
-            Function<Store, CompletableFuture<R>> lookup, @Nullable Deadline clientDeadline) {
+    public <R> R retried(
+            Function<Store, CompletableFuture<R>> request, @Nullable Deadline clientDeadline) {
         Retries retries = new Retries(call, clientDeadline);
-        return retries.run(() -> await(lookup.apply(store), retries.deadline()));
+        return retries.run(() -> attempt(request, retries.deadline()));
+    }
+
+    /// {@return the response to such a command for groups}
+    public <Q, R> R command(MethodDescriptor<Q, R> method, Q request) {
+        return retried(each -> each.command(method, request), call.deadline());
     }
 
     /// {@return the versions of a stream, with every write that was acknowledged before}
@@ -90,7 +83,7 @@ public record LocalStore(FrontCall call, Store store) {
                         .setPartitionKey(stream.partitionKey())
                         .setStream(stream.name())
                         .build();
-        GetBoundsResponse bounds = lookUp(each -> each.bounds(request), clientDeadline);
+        GetBoundsResponse bounds = retried(each -> each.bounds(request), clientDeadline);
         if (bounds.getDeleted()) {
             throw ClientErrors.deleted(stream);
         }

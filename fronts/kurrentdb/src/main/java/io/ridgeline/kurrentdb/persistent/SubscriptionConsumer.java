@@ -1,17 +1,11 @@
 package io.ridgeline.kurrentdb.persistent;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Context;
-import io.grpc.Metadata;
-import io.grpc.Status;
 import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.ReadReq;
 import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.ReadResp;
 import io.kurrent.dbclient.proto.shared.Shared;
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ConsumeResponse;
-import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.kurrentdb.call.FrontCall;
@@ -19,13 +13,17 @@ import io.ridgeline.kurrentdb.event.EventIds;
 import io.ridgeline.kurrentdb.event.Events;
 import io.ridgeline.kurrentdb.event.StreamName;
 import io.ridgeline.kurrentdb.persistent.OpenEvents.Verdict;
+import io.ridgeline.runtime.group.member.MemberCall;
+import io.ridgeline.runtime.group.member.MemberClient;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.EncodedMessage;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Serves `Read`: makes a consumer a member of the subscription's group, and sends the heartbeats
 /// for it. The messages of both sides are queued for the thread of the call.
@@ -40,9 +38,9 @@ public final class SubscriptionConsumer {
     private final ReadReq.Options options;
     private final SubscriptionSettings settings;
     private final OpenEvents events;
-    private final ClientCall<ConsumeRequest, ConsumeResponse> member;
+    private final MemberCall member;
 
-    /// Has at most one message of each side, and their ends.
+    /// Has at most one message of the consumer and one batch, besides notices and the ends of both.
     private final BlockingQueue<Runnable> inputs = new LinkedBlockingQueue<>();
 
     private final Semaphore roomForRequest = new Semaphore(1);
@@ -62,16 +60,7 @@ public final class SubscriptionConsumer {
         this.options = options;
         this.settings = settings;
         events = new OpenEvents(settings.info().getMaxRetryCount() + 1, settings.firstRevision());
-        // The member outlives the consumer's call for a moment, to pass on its last
-        // acknowledgements.
-        Context ofCall = Context.current().fork().attach();
-        try {
-            member =
-                    call.commands()
-                            .newCall(ConsumerGroupsGrpc.getConsumeMethod(), CallOptions.DEFAULT);
-        } finally {
-            Context.current().detach(ofCall);
-        }
+        member = call.store().store().consume(new GroupListener());
     }
 
     /// Serves the call until the consumer leaves.
@@ -90,7 +79,7 @@ public final class SubscriptionConsumer {
     }
 
     private void run(String group) {
-        member.start(new GroupListener(), new Metadata());
+
         try {
             send(
                     ConsumeRequest.newBuilder()
@@ -102,7 +91,6 @@ public final class SubscriptionConsumer {
                                                             options.getBufferSize(),
                                                             1,
                                                             BATCH_EVENTS_MAX))));
-            member.request(1);
             call.fork(this::receive);
             while (!hasLeft) {
                 step();
@@ -122,14 +110,12 @@ public final class SubscriptionConsumer {
         if (events.isOpen()) {
             ConsumeRequest.Ack answer = events.answer();
             if (answer.getHandled() == 0 && !answer.hasError() && !hasAskedToStop) {
-                member.cancel("the consumer has left without an answer", null);
+                member.cancel();
                 return;
             }
             send(ConsumeRequest.newBuilder().setAck(answer));
         }
-        member.halfClose();
-        // The end of the call follows the messages that are still queued.
-        member.request(Integer.MAX_VALUE);
+        member.leave();
     }
 
     private void step() throws InterruptedException {
@@ -175,7 +161,7 @@ public final class SubscriptionConsumer {
 
     private void send(ConsumeRequest.Builder request) {
         heartbeatAtNanos = System.nanoTime() + HEARTBEAT_NANOS;
-        member.sendMessage(request.build());
+        member.onMessage(request.build());
     }
 
     /// Runs on a thread of its own.
@@ -246,7 +232,6 @@ public final class SubscriptionConsumer {
                 call.send(toResponse(event, response.getBatch().getAttempt() - 1));
             }
         }
-        member.request(1);
     }
 
     private ReadResp toResponse(RecordedEvent event, int retries) {
@@ -277,17 +262,20 @@ public final class SubscriptionConsumer {
                 .build();
     }
 
-    private final class GroupListener extends ClientCall.Listener<ConsumeResponse> {
+    private final class GroupListener implements MemberClient {
         @Override
-        public void onMessage(ConsumeResponse response) {
-            inputs.add(() -> onResponse(response));
+        public void onResponse(EncodedMessage message) {
+            ConsumeResponse response = message.as(ConsumeResponse.parser());
+            inputs.add(() -> SubscriptionConsumer.this.onResponse(response));
         }
 
         @Override
-        public void onClose(Status status, Metadata trailers) {
-            inputs.add(() -> {
-                throw settings.name().error(Refusal.from(status.asRuntimeException(trailers)));
-            });
+        public void onEnd(@Nullable Refusal failure, boolean hasUnread) {
+            if (failure != null) {
+                inputs.add(() -> {
+                    throw settings.name().error(failure);
+                });
+            }
         }
     }
 }

@@ -16,6 +16,7 @@ import io.ridgeline.kurrentdb.call.Retries;
 import io.ridgeline.kurrentdb.event.ExpectedRevision;
 import io.ridgeline.kurrentdb.event.StreamName;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.store.Store;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +55,7 @@ final class Writer {
                             .setAppend(write.toRequest())
                             .setChangesOnly(true)
                             .build();
-            return run(List.of(write), () -> List.of(await(store.store().setMetadata(request))));
+            return run(List.of(write), () -> List.of(attempt(each -> each.setMetadata(request))));
         }
         return submit(write, write.toRequest().build());
     }
@@ -67,7 +69,7 @@ final class Writer {
                         List.of(
                                 begun.isEmpty()
                                         ? attempt(write.toRequest().build())
-                                        : await(begun.remove())));
+                                        : LocalStore.await(begun.remove(), retries.deadline())));
     }
 
     /// Appends to several ordinary streams.
@@ -78,7 +80,7 @@ final class Writer {
         AppendAcrossRequest.Builder parts = AppendAcrossRequest.newBuilder();
         writes.forEach(write -> parts.addParts(write.toRequest()));
         AppendAcrossRequest request = parts.build();
-        return run(writes, () -> await(store.store().appendAcross(request)).getPartsList());
+        return run(writes, () -> attempt(each -> each.appendAcross(request)).getPartsList());
     }
 
     /// Trims a stream.
@@ -104,11 +106,11 @@ final class Writer {
     }
 
     private AppendResponse attempt(AppendRequest request) {
-        return await(store.store().append(request));
+        return attempt(each -> each.append(request));
     }
 
-    private <R> R await(CompletableFuture<R> attempt) {
-        return LocalStore.await(attempt, retries.deadline());
+    private <R> R attempt(Function<Store, CompletableFuture<R>> request) {
+        return store.attempt(request, retries.deadline());
     }
 
     private WriteResult run(List<Write> writes, Supplier<List<AppendResponse>> attempt) {

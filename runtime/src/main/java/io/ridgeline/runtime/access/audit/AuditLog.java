@@ -1,11 +1,10 @@
 package io.ridgeline.runtime.access.audit;
 
 import com.google.protobuf.Message;
-import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.ridgeline.api.v1.AuditRecord;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.thread.Threads;
@@ -19,8 +18,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jboss.logging.Logger;
-import org.jspecify.annotations.Nullable;
 
 /// The audit records of this node. Thread-safe; no method blocks.
 ///
@@ -48,48 +47,69 @@ public final class AuditLog {
         file = new AuditFile(folder, FILE_BYTES_MAX);
     }
 
-    /// Records that the current call begins an operation, unless it is a dry run.
-    ///
-    /// @return the observer to answer with, which records the result
-    public <R> StreamObserver<R> begin(Message request, StreamObserver<R> observer) {
-        var dryRun = request.getDescriptorForType().findFieldByName("dry_run");
-        if (dryRun != null && request.hasField(dryRun)) {
-            return observer;
-        }
-        AuditedCall<R> call = new AuditedCall<>(request, _ -> true, observer);
-        call.hasEffect = true;
-        call.write("UNKNOWN", "", () -> {});
-        return call;
+    /// Runs an operation of the current gRPC call, as [#run(Message, CallAccess, Supplier)] does.
+    public <R> CompletableFuture<R> run(Message request, Supplier<CompletableFuture<R>> operation) {
+        return run(request, CallAccess.current(), operation);
     }
 
-    /// {@return an observer that records the current call only if its response shows that it has
-    /// changed something}
-    public <R> StreamObserver<R> ifChanged(
-            Message request, Predicate<R> showsChange, StreamObserver<R> observer) {
-        return new AuditedCall<>(request, showsChange, observer);
+    /// Runs an operation, and records its beginning and its result, unless it is a dry run.
+    public <R> CompletableFuture<R> run(
+            Message request, CallAccess caller, Supplier<CompletableFuture<R>> operation) {
+        var dryRun = request.getDescriptorForType().findFieldByName("dry_run");
+        if (dryRun != null && request.hasField(dryRun)) {
+            return operation.get();
+        }
+        UUID id = UUID.randomUUID();
+        AuditRecord started = describe(request, caller);
+        CompletableFuture<?> _ = append(id, started, "UNKNOWN", "");
+        return CompletableFuture.completedFuture(true)
+                .thenCompose(_ -> operation.get())
+                .exceptionallyCompose(failure -> {
+                    Refusal refusal = UnaryResponses.refusal(failure);
+                    return append(id, started, refusal.code().name(), refusal.message())
+                            .thenCompose(_ ->
+                                    CompletableFuture.failedFuture(new RefusedException(refusal)));
+                })
+                .thenCompose(response -> append(id, started, "OK", "").thenApply(_ -> response));
+    }
+
+    /// Runs an operation, and records it only if its response shows that it has changed something.
+    public <R> CompletableFuture<R> runIfChanged(
+            Message request,
+            CallAccess caller,
+            Predicate<R> showsChange,
+            Supplier<CompletableFuture<R>> operation) {
+        AuditRecord started = describe(request, caller);
+        return operation
+                .get()
+                .thenCompose(response ->
+                        showsChange.test(response)
+                                ? append(UUID.randomUUID(), started, "OK", "")
+                                        .thenApply(_ -> response)
+                                : CompletableFuture.completedFuture(response));
     }
 
     /// Records an operation that has succeeded within a longer call.
     public void record(Message request, CallAccess caller) {
-        CompletableFuture<?> _ =
-                append(
-                        UUID.randomUUID(),
-                        describe(request, caller).toBuilder().setResult("OK").build());
+        CompletableFuture<?> _ = append(UUID.randomUUID(), describe(request, caller), "OK", "");
     }
 
-    private CompletableFuture<?> append(UUID id, AuditRecord record) {
+    /// {@return a future that never fails}
+    private CompletableFuture<?> append(
+            UUID id, AuditRecord started, String result, String message) {
+        AuditRecord record =
+                started.toBuilder().setResult(result).setMessage(shortened(message)).build();
         return submit(
                         () -> {
                             file.append(id, record);
                             return record;
                         })
                 .orTimeout(WRITE_WAIT_MILLIS, TimeUnit.MILLISECONDS)
-                .whenComplete((_, failure) -> {
-                    if (failure != null) {
-                        LOG.warnf(
-                                "this audit record may not be on disk (%s): %s",
-                                failure, AuditFile.oneLine(record));
-                    }
+                .exceptionally(failure -> {
+                    LOG.warnf(
+                            "this audit record may not be on disk (%s): %s",
+                            failure, AuditFile.oneLine(record));
+                    return record;
                 });
     }
 
@@ -160,55 +180,5 @@ public final class AuditLog {
 
     private static String shortened(String text) {
         return text.substring(0, Math.min(text.length(), TEXT_LENGTH_MAX));
-    }
-
-    private final class AuditedCall<R> implements StreamObserver<R> {
-        private final UUID id = UUID.randomUUID();
-        private final AuditRecord started;
-        private final Predicate<R> showsChange;
-        private final StreamObserver<R> observer;
-        private boolean hasEffect;
-        private @Nullable R response;
-
-        AuditedCall(Message request, Predicate<R> showsChange, StreamObserver<R> observer) {
-            this.showsChange = showsChange;
-            this.observer = observer;
-            started = describe(request, CallAccess.current());
-        }
-
-        @Override
-        public void onNext(R value) {
-            response = value;
-            hasEffect |= showsChange.test(value);
-        }
-
-        @Override
-        public void onCompleted() {
-            write(
-                    "OK",
-                    "",
-                    () -> {
-                        observer.onNext(response);
-                        observer.onCompleted();
-                    });
-        }
-
-        @Override
-        public void onError(Throwable error) {
-            write(
-                    Refusal.codeOf(error),
-                    String.valueOf(Status.fromThrowable(error).getDescription()),
-                    () -> observer.onError(error));
-        }
-
-        private void write(String result, String message, Runnable then) {
-            if (!hasEffect) {
-                then.run();
-                return;
-            }
-            AuditRecord record =
-                    started.toBuilder().setResult(result).setMessage(shortened(message)).build();
-            CompletableFuture<?> _ = append(id, record).whenComplete((_, _) -> then.run());
-        }
     }
 }

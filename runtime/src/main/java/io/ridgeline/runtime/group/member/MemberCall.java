@@ -1,16 +1,11 @@
 package io.ridgeline.runtime.group.member;
 
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.Status;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.engine.group.Directive;
 import io.ridgeline.engine.group.GroupTimings;
 import io.ridgeline.engine.group.Report;
 import io.ridgeline.engine.group.dispatch.Dispatcher;
-import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.ReadFailures;
-import io.ridgeline.runtime.call.TrackedCall;
 import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -27,12 +22,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A `Consume` call. Any thread passes inputs, and one of the threads for reads at a time takes
-/// them.
+/// The call of a member of a group. Any thread passes inputs, and one of the threads for reads at a
+/// time takes them.
 ///
 /// Unlike a subscription, it also runs while its client reads nothing, and for a moment after its
 /// end.
-final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements MemberSession.Call {
+public final class MemberCall {
     /// Longer pauses end at a multiple of this time, so that idle members are served together.
     private static final long GRID_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -41,13 +36,13 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
     /// A client that has this much to read may not send further answers, which would bring it more.
     private static final long UNREAD_BYTES_MAX = 8 << 20;
 
-    private final ServerCall<ConsumeRequest, EncodedMessage> call;
+    private final MemberClient client;
+    private final String address;
     private final MemberDependencies node;
     private final long sessionId;
     private final Function<ConsumeRequest.Join, CompletableFuture<Members.Admission>> admit;
     private final CompletableFuture<Boolean> done = new CompletableFuture<>();
-    private final CallAccess access = CallAccess.current();
-    private final @Nullable TrackedCall tracked = TrackedCall.current();
+
     private final Queue<Runnable> inputs = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean hasEvents = new AtomicBoolean();
     private final AtomicInteger work = new AtomicInteger();
@@ -59,7 +54,7 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
     // Used by the thread that holds the work.
     private @Nullable MemberSession session;
     private boolean hasJoin;
-    private boolean hasHeaders;
+
     private boolean isClosed;
 
     private long unreadBytes;
@@ -67,12 +62,14 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
     private long timerAtNanos = startedNanos;
 
     MemberCall(
-            ServerCall<ConsumeRequest, EncodedMessage> call,
+            MemberClient client,
+            String address,
             MemberDependencies node,
             long sessionId,
             Function<ConsumeRequest.Join, CompletableFuture<Members.Admission>> admit) {
         this.admit = admit;
-        this.call = call;
+        this.client = client;
+        this.address = address;
         this.node = node;
         this.sessionId = sessionId;
 
@@ -80,7 +77,7 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
     }
 
     /// {@return a future that completes once the call has ended, and its member has left}
-    CompletableFuture<?> done() {
+    public CompletableFuture<?> done() {
         return done;
     }
 
@@ -88,7 +85,7 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
         wake();
     }
 
-    @Override
+    /// Takes a message of the client.
     public void onMessage(ConsumeRequest message) {
         heardAtNanos = System.nanoTime();
         int taken = messagesToRequest.incrementAndGet();
@@ -126,7 +123,7 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
                                         heardAtNanos = System.nanoTime();
                                         String name =
                                                 join.getMember().isEmpty()
-                                                        ? access.address()
+                                                        ? address
                                                         : join.getMember();
                                         session =
                                                 new MemberSession(
@@ -144,13 +141,13 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
                                 }));
     }
 
-    @Override
-    public void onHalfClose() {
-        submit(() -> close(Status.OK, new Metadata()));
+    /// Gives the member's streams to the others, after the messages so far.
+    public void leave() {
+        submit(() -> close(null));
     }
 
-    @Override
-    public void onCancel() {
+    /// Notes that the client is gone, and may have died of its batch.
+    public void cancel() {
         submit(() -> {
             if (!isClosed && session != null) {
                 session.dispatcher().onMemberLost(System.nanoTime());
@@ -159,19 +156,18 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
         });
     }
 
-    /// An interceptor can close the call, too.
-    @Override
-    public void onComplete() {
+    /// Notes that the front has closed the call.
+    public void onClosed() {
         submit(() -> isClosed = true);
     }
 
-    @Override
+    /// Notes that the client has taken the responses.
     public void onReady() {
         submit(() -> unreadBytes = 0);
     }
 
-    @Override
-    public void onEvents() {
+    /// Has the dispatcher told of new events.
+    void onEvents() {
         if (!hasEvents.getAndSet(true)) {
             wake();
         }
@@ -185,8 +181,8 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
         });
     }
 
-    /// Ends the call. Any thread may call it.
-    void end(Refusal reason) {
+    /// Ends the call with an error.
+    public void end(Refusal reason) {
         submit(() -> close(reason));
     }
 
@@ -250,8 +246,8 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
 
         if (!isClosed
                 && messagesToRequest.get() >= MESSAGES_AHEAD / 2
-                && (unreadBytes < UNREAD_BYTES_MAX || call.isReady())) {
-            call.request(messagesToRequest.getAndSet(0));
+                && (unreadBytes < UNREAD_BYTES_MAX || client.isReady())) {
+            client.request(messagesToRequest.getAndSet(0));
         }
         long next = now + nanosUntilStep;
         wakeAt(
@@ -291,36 +287,20 @@ final class MemberCall extends ServerCall.Listener<ConsumeRequest> implements Me
         done.complete(true);
     }
 
-    @Override
-    public void send(EncodedMessage message) {
-        if (isClosed) {
-            return;
+    void send(EncodedMessage message) {
+        if (!isClosed) {
+            unlessClosedElsewhere(() -> client.onResponse(message));
+            unreadBytes = client.isReady() ? 0 : unreadBytes + message.length();
         }
-        if (!hasHeaders) {
-            hasHeaders = true;
-            unlessClosedElsewhere(() -> call.sendHeaders(new Metadata()));
-        }
-        unlessClosedElsewhere(() -> call.sendMessage(message));
-        unreadBytes = call.isReady() ? 0 : unreadBytes + message.length();
     }
 
-    @Override
-    public void close(Refusal reason) {
-        reason.end(this::close);
-    }
-
-    private void close(Status status, Metadata trailers) {
-        if (isClosed) {
-            return;
+    /// @param reason null if the member leaves
+    void close(@Nullable Refusal reason) {
+        if (!isClosed) {
+            isClosed = true;
+            unlessClosedElsewhere(() -> client.onEnd(reason, unreadBytes > 0 && !client.isReady()));
+            wake();
         }
-        isClosed = true;
-        if (!status.isOk() && unreadBytes > 0 && tracked != null && !call.isReady()) {
-            // A frozen client must not keep the memory of its batches.
-            tracked.reset();
-        } else {
-            unlessClosedElsewhere(() -> call.close(status, trailers));
-        }
-        wake();
     }
 
     /// gRPC throws if a call was refused for a malformed or oversized message a moment ago.

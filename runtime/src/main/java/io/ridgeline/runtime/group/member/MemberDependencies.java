@@ -12,7 +12,6 @@ import io.ridgeline.runtime.thread.TimerThread;
 ///
 /// @param timer wakes the calls
 /// @param memory for the events of all members
-/// @param callMemory for their calls, filters and merges
 public record MemberDependencies(
         NodeContext context,
         ReadService reads,
@@ -20,5 +19,4 @@ public record MemberDependencies(
         GroupPlaces places,
         LeaderLink leader,
         TimerThread timer,
-        MemoryShare memory,
-        MemoryShare callMemory) {}
+        MemoryShare memory) {}

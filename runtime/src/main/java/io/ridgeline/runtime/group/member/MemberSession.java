@@ -33,18 +33,8 @@ final class MemberSession implements Dispatcher.Host {
     private static final int NAME_LENGTH_MAX = 100;
     private static final int ERROR_LENGTH_MAX = 500;
 
-    /// The member's call.
-    interface Call {
-        void send(EncodedMessage message);
-
-        void close(Refusal reason);
-
-        /// Has the dispatcher told of new events. Any thread may call it.
-        void onEvents();
-    }
-
     private final MemberDependencies node;
-    private final Call call;
+    private final MemberCall call;
     private final String group;
     private final MemberFeeds feeds;
     private final Dispatcher dispatcher;
@@ -53,7 +43,7 @@ final class MemberSession implements Dispatcher.Host {
     /// @throws RefusedException if the member does not suit the group
     MemberSession(
             MemberDependencies node,
-            Call call,
+            MemberCall call,
             ConsumeRequest.Join join,
             Report.Session session,
             GroupStatus status) {

@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.group.member;
 
-import io.grpc.ServerCall;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GroupStatus;
@@ -8,8 +7,6 @@ import io.ridgeline.engine.group.Directive;
 import io.ridgeline.runtime.call.CallMemory;
 import io.ridgeline.runtime.group.feed.GroupSelection;
 import io.ridgeline.runtime.refusal.Refusal;
-import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.wire.EncodedMessage;
 import java.security.SecureRandom;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,42 +25,44 @@ public final class Members {
     /// The group that a member may join.
     public record Admission(long groupId, GroupStatus status) {}
 
-    /// {@return the listener for a `Consume` call}
+    /// {@return the call of a new member}
     ///
+    /// @param address that of the client, which is the member's default name
     /// @param admit finds or creates the group, and checks the caller's access
-    public ServerCall.Listener<ConsumeRequest> consume(
-            ServerCall<ConsumeRequest, EncodedMessage> call,
+    public MemberCall consume(
+            MemberClient client,
+            String address,
+            CallMemory memory,
             MemberDependencies node,
             Function<ConsumeRequest.Join, CompletableFuture<Admission>> admit) {
-        int membersMax = node.reads().settings().subscriptionsMax();
-        if (isStopping) {
-            throw new RefusedException(Refusal.stopping());
-        }
-        if (bySession.size() >= membersMax) {
-            throw RefusedException.of(
-                    ErrorCode.OVERLOADED,
-                    "this node has %d members of groups already (ridgeline.limits.subscriptions)"
-                            .formatted(membersMax));
-        }
         long session = random.nextLong() | 1;
-        CallMemory memory = new CallMemory(node.callMemory(), CallMemory.IS_TRANSLATED.get());
         MemberCall member =
                 new MemberCall(
-                        call,
+                        client,
+                        address,
                         node,
                         session,
                         join ->
                                 admit.apply(join)
                                         .thenApply(admission -> {
-                                            GroupSelection selection =
-                                                    GroupSelection.of(
-                                                            admission.status().getDefinition());
                                             memory.take(
                                                     node.context().partitions().all().size(),
-                                                    selection.heapBytes(),
-                                                    true);
+                                                    GroupSelection.of(
+                                                                    admission
+                                                                            .status()
+                                                                            .getDefinition())
+                                                            .heapBytes());
                                             return admission;
                                         }));
+        int membersMax = node.reads().settings().subscriptionsMax();
+        if (bySession.size() >= membersMax) {
+            member.end(
+                    Refusal.of(
+                            ErrorCode.OVERLOADED,
+                            "this node has %d members of groups already (ridgeline.limits.subscriptions)"
+                                    .formatted(membersMax)));
+            return member;
+        }
         bySession.put(session, member);
         CompletableFuture<?> _ =
                 member.done()

@@ -131,51 +131,56 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void transferPartition(
             TransferPartitionRequest request, StreamObserver<TransferPartitionResponse> observer) {
-        answer(audit.begin(request, observer), () -> commands.transfer(request));
+        answer(observer, () -> audit.run(request, () -> commands.transfer(request)));
     }
 
     @Override
     public void changeQuorum(
             ChangeQuorumRequest request, StreamObserver<ChangeQuorumResponse> observer) {
-        answer(audit.begin(request, observer), () -> commands.changeQuorum(request));
+        answer(observer, () -> audit.run(request, () -> commands.changeQuorum(request)));
     }
 
     @Override
     public void finishUpgrade(
             FinishUpgradeRequest request, StreamObserver<FinishUpgradeResponse> observer) {
-        answer(audit.begin(request, observer), () -> commands.finishUpgrade(request));
+        answer(observer, () -> audit.run(request, () -> commands.finishUpgrade(request)));
     }
 
     @Override
     public void verifyReplica(
             VerifyReplicaRequest request, StreamObserver<VerifyReplicaResponse> observer) {
         answer(
-                audit.ifChanged(request, response -> response.getRepairedEntries() > 0, observer),
-                () -> repairs.verify(request));
+                observer,
+                () ->
+                        audit.runIfChanged(
+                                request,
+                                CallAccess.current(),
+                                response -> response.getRepairedEntries() > 0,
+                                () -> repairs.verify(request)));
     }
 
     @Override
     public void changeReplica(
             ChangeReplicaRequest request, StreamObserver<ChangeReplicaResponse> observer) {
-        answer(audit.begin(request, observer), () -> repairs.change(request));
+        answer(observer, () -> audit.run(request, () -> repairs.change(request)));
     }
 
     @Override
     public void syncReplica(
             SyncReplicaRequest request, StreamObserver<SyncReplicaResponse> observer) {
-        answer(audit.begin(request, observer), () -> repairs.sync(request));
+        answer(observer, () -> audit.run(request, () -> repairs.sync(request)));
     }
 
     @Override
     public void recoverPartition(
             RecoverPartitionRequest request, StreamObserver<RecoverPartitionResponse> observer) {
-        answer(audit.begin(request, observer), () -> repairs.recover(request));
+        answer(observer, () -> audit.run(request, () -> repairs.recover(request)));
     }
 
     @Override
     public void rejoinPartition(
             RejoinPartitionRequest request, StreamObserver<RejoinPartitionResponse> observer) {
-        answer(audit.begin(request, observer), () -> repairs.rejoin(request));
+        answer(observer, () -> audit.run(request, () -> repairs.rejoin(request)));
     }
 
     @Override
@@ -186,7 +191,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void skipEvent(SkipEventRequest request, StreamObserver<SkipEventResponse> observer) {
-        answer(audit.begin(request, observer), () -> repairs.skip(request, CallAccess.current()));
+        answer(
+                observer,
+                () -> audit.run(request, () -> repairs.skip(request, CallAccess.current())));
     }
 
     @Override
@@ -197,7 +204,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void changeLayout(
             ChangeLayoutRequest request, StreamObserver<ChangeLayoutResponse> observer) {
-        answer(audit.begin(request, observer), () -> layouts.change(request));
+        answer(observer, () -> audit.run(request, () -> layouts.change(request)));
     }
 
     @Override
@@ -228,8 +235,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             BeginRestoreRequest request, StreamObserver<BeginRestoreResponse> observer) {
         // Skipped events name their streams, which the audit log must not reveal.
         answer(
-                audit.begin(request.toBuilder().clearSkipped().build(), observer),
-                () -> backups.begin(request, CallAccess.current()));
+                observer,
+                () ->
+                        audit.run(
+                                request.toBuilder().clearSkipped().build(),
+                                () -> backups.begin(request, CallAccess.current())));
     }
 
     @Override
@@ -242,6 +252,8 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void finishRestore(
             FinishRestoreRequest request, StreamObserver<FinishRestoreResponse> observer) {
-        answer(audit.begin(request, observer), () -> backups.finish(request, CallAccess.current()));
+        answer(
+                observer,
+                () -> audit.run(request, () -> backups.finish(request, CallAccess.current())));
     }
 }

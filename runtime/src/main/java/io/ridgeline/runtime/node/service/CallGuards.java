@@ -13,8 +13,7 @@ import io.ridgeline.runtime.thread.NodeThreads;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 
-/// The access control and the limits for requests that all gRPC calls pass, from the network or
-/// from another front of this node.
+/// The access control and the limits for requests that all gRPC calls pass.
 @Singleton
 final class CallGuards {
     /// The maximum size of a request beyond the transaction in it.

@@ -6,6 +6,8 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCalls;
+import io.ridgeline.runtime.call.UnaryResponses;
+import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.wire.ByteArrayMarshaller;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import java.util.ArrayList;
@@ -14,25 +16,39 @@ import java.util.List;
 /// Builds a service definition whose methods may exchange encoded messages. Its descriptor must
 /// contain the same method objects that are bound.
 final class DefinitionBuilder {
+    private final ServiceDescriptor generated;
     private final ServiceDescriptor.Builder descriptor;
     private final List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
 
     DefinitionBuilder(ServiceDescriptor generated) {
+        this.generated = generated;
         descriptor =
                 ServiceDescriptor.newBuilder(generated.getName())
                         .setSchemaDescriptor(generated.getSchemaDescriptor());
     }
 
-    void bind(MethodDescriptor<?, ?> generated, ServerCallHandler<byte[], EncodedMessage> handler) {
+    DefinitionBuilder bind(
+            MethodDescriptor<?, ?> method, ServerCallHandler<byte[], EncodedMessage> handler) {
         add(
-                generated.toBuilder(ByteArrayMarshaller.MARSHALLER, EncodedMessage.MARSHALLER)
-                        .build(),
+                method.toBuilder(ByteArrayMarshaller.MARSHALLER, EncodedMessage.MARSHALLER).build(),
                 handler);
+        return this;
     }
 
-    /// Binds a unary method with its generated messages.
-    <Q, R> void bindUnary(MethodDescriptor<Q, R> generated, ServerCalls.UnaryMethod<Q, R> method) {
-        add(generated, ServerCalls.asyncUnaryCall(method));
+    /// Binds all unary methods of the service to the commands of the caller's store.
+    DefinitionBuilder bindCommands(Stores stores) {
+        generated.getMethods().stream()
+                .filter(method -> method.getType() == MethodDescriptor.MethodType.UNARY)
+                .forEach(method -> bindCommand(method, stores));
+        return this;
+    }
+
+    private <Q, R> void bindCommand(MethodDescriptor<Q, R> method, Stores stores) {
+        add(
+                method,
+                ServerCalls.asyncUnaryCall((request, observer) ->
+                        UnaryResponses.answer(
+                                observer, () -> stores.ofCurrentCall().command(method, request))));
     }
 
     private <Q, R> void add(MethodDescriptor<Q, R> method, ServerCallHandler<Q, R> handler) {

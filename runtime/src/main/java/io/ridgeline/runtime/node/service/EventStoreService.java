@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.node.service;
 
+import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
@@ -19,7 +20,6 @@ import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.ReportProgressRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
-import io.ridgeline.runtime.call.ParsingCallHandler;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.layout.Routing;
 import io.ridgeline.runtime.node.Node;
@@ -27,6 +27,7 @@ import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.store.Store;
 import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.wire.EncodedMessage;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /// The gRPC service for clients.
@@ -51,10 +52,10 @@ public final class EventStoreService implements BindableService {
         DefinitionBuilder definition = new DefinitionBuilder(EventStoreGrpc.getServiceDescriptor());
         definition.bind(
                 EventStoreGrpc.getAppendMethod(),
-                (call, headers) -> new SingleRequestCall.Write(call, store(headers)::append));
+                (call, headers) -> new SingleRequestCall.Unary(call, store(headers)::append));
         definition.bind(
                 EventStoreGrpc.getAppendAcrossMethod(),
-                (call, headers) -> new SingleRequestCall.Write(call, store(headers)::appendAcross));
+                (call, headers) -> new SingleRequestCall.Unary(call, store(headers)::appendAcross));
         definition.bind(
                 EventStoreGrpc.getReadStreamMethod(),
                 scan(ReadStreamRequest.parser(), ScanRequest::of));
@@ -91,17 +92,29 @@ public final class EventStoreService implements BindableService {
                         stores.reads().shortReads(call, headers.containsKey(LOCAL_ONLY)));
         definition.bind(
                 EventStoreGrpc.getGetRoutingMethod(),
-                ParsingCallHandler.unary(
-                        GetRoutingRequest.parser(), _ -> Routing.describe(context)));
+                immediate(GetRoutingRequest.parser(), _ -> Routing.describe(context)));
         definition.bind(
                 EventStoreGrpc.getReportProgressMethod(),
-                ParsingCallHandler.unary(
-                        ReportProgressRequest.parser(), stores.subscriptions()::onProgress));
+                immediate(ReportProgressRequest.parser(), stores.subscriptions()::onProgress));
         return definition.build();
     }
 
+    private static <Q> ServerCallHandler<byte[], EncodedMessage> immediate(
+            Parser<Q> parser, Function<Q, MessageLite> answer) {
+        return (call, _) ->
+                new SingleRequestCall.Unary(
+                        call,
+                        message ->
+                                CompletableFuture.completedFuture(
+                                        EncodedMessage.of(
+                                                answer.apply(
+                                                                SingleRequestCall.parse(
+                                                                        parser, message))
+                                                        .toByteArray())));
+    }
+
     private Store store(Metadata headers) {
-        return stores.ofCurrentCall(false, headers.containsKey(LOCAL_ONLY));
+        return stores.ofCurrentCall(headers.containsKey(LOCAL_ONLY));
     }
 
     private <Q> ServerCallHandler<byte[], EncodedMessage> scan(

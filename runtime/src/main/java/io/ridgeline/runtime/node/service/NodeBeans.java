@@ -1,11 +1,7 @@
 package io.ridgeline.runtime.node.service;
 
-import io.grpc.BindableService;
-import io.grpc.ServerInterceptors;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.netty.channel.EventLoopGroup;
 import io.opentelemetry.api.trace.Tracer;
-import io.quarkus.netty.MainEventLoopGroup;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
@@ -14,7 +10,6 @@ import io.ridgeline.runtime.access.OpenCalls;
 import io.ridgeline.runtime.access.audit.AuditLog;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.erasure.ErasureService;
-import io.ridgeline.runtime.local.LocalApi;
 import io.ridgeline.runtime.memory.MemoryBudget;
 import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.monitoring.Diagnostics;
@@ -27,13 +22,11 @@ import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.retention.RetentionService;
+import io.ridgeline.runtime.store.Commands;
 import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.thread.Threads;
 import io.smallrye.config.SmallRyeConfig;
 import jakarta.enterprise.event.Observes;
-import jakarta.enterprise.inject.Any;
-import jakarta.enterprise.inject.Disposes;
-import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.util.Optional;
@@ -124,29 +117,6 @@ final class NodeBeans {
 
     @Produces
     @Singleton
-    LocalApi localApi(
-            @Any Instance<BindableService> services,
-            ClusterIdInterceptor clusterId,
-            CallGuards guards,
-            @MainEventLoopGroup EventLoopGroup eventLoops) {
-        return new LocalApi(
-                () ->
-                        services.stream()
-                                .filter(NodeBeans::isCommandService)
-                                .map(service -> ServerInterceptors.intercept(service, clusterId))
-                                .toList(),
-                guards::addTo,
-                eventLoops);
-    }
-
-    /// The other services are fronts themselves, or belong to Quarkus.
-    private static boolean isCommandService(BindableService service) {
-        return !(service instanceof EventStoreService)
-                && service.getClass().getPackageName().equals(NodeBeans.class.getPackageName());
-    }
-
-    @Produces
-    @Singleton
     OpenCalls openCalls(AccessControl access) {
         return new OpenCalls(access);
     }
@@ -154,13 +124,20 @@ final class NodeBeans {
     @Produces
     @Singleton
     Stores stores(
-            Node node, RetentionService retention, AccessControl access, OpenCalls openCalls) {
+            Node node,
+            RetentionService retention,
+            ErasureService erasures,
+            AuditLog audit,
+            AccessControl access,
+            OpenCalls openCalls) {
         Features features = node.features();
         return new Stores(
                 features.appends(),
                 retention,
                 features.reads(),
                 features.subscriptions(),
+                features.groups(),
+                new Commands(features.groups(), erasures, features.reads(), audit),
                 access,
                 openCalls,
                 features.unreadResponses(),
@@ -190,10 +167,6 @@ final class NodeBeans {
                 node.features().reads(),
                 node::running,
                 node.configuration().values().storage().type());
-    }
-
-    void close(@Disposes LocalApi local) {
-        local.close();
     }
 
     void onStart(

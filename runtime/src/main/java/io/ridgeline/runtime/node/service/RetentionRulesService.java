@@ -35,15 +35,17 @@ public final class RetentionRulesService extends RetentionGrpc.RetentionImplBase
     @Override
     public void setRetentionRule(
             SetRetentionRuleRequest request, StreamObserver<RetentionChange> observer) {
-        answer(audit.begin(request, observer), () -> retention.set(request, CallAccess.current()));
+        answer(
+                observer,
+                () -> audit.run(request, () -> retention.set(request, CallAccess.current())));
     }
 
     @Override
     public void removeRetentionRule(
             RemoveRetentionRuleRequest request, StreamObserver<RetentionChange> observer) {
         answer(
-                audit.begin(request, observer),
-                () -> retention.remove(request, CallAccess.current()));
+                observer,
+                () -> audit.run(request, () -> retention.remove(request, CallAccess.current())));
     }
 
     @Override
@@ -56,12 +58,12 @@ public final class RetentionRulesService extends RetentionGrpc.RetentionImplBase
     @Override
     public void resumeRetention(
             ResumeRetentionRequest request, StreamObserver<ResumeRetentionResponse> observer) {
-        answer(audit.begin(request, observer), () -> retention.resume(CallAccess.current()));
+        answer(observer, () -> audit.run(request, () -> retention.resume(CallAccess.current())));
     }
 
     @Override
     public void setStreamMetadata(
             SetStreamMetadataRequest request, StreamObserver<AppendResponse> observer) {
-        answer(observer, () -> stores.ofCurrentCall(false, false).setMetadata(request));
+        answer(observer, () -> stores.ofCurrentCall().setMetadata(request));
     }
 }

@@ -34,16 +34,22 @@ public final class SchemaRegistryService extends SchemaRegistryGrpc.SchemaRegist
     public void registerSchema(
             RegisterSchemaRequest request, StreamObserver<RegisterSchemaResponse> observer) {
         answer(
-                audit.begin(request.toBuilder().clearDefinition().build(), observer),
-                () -> registry.register(request, CallAccess.current()));
+                observer,
+                () ->
+                        audit.run(
+                                request.toBuilder().clearDefinition().build(),
+                                () -> registry.register(request, CallAccess.current())));
     }
 
     @Override
     public void setCompatibility(
             SetCompatibilityRequest request, StreamObserver<SetCompatibilityResponse> observer) {
         answer(
-                audit.begin(request, observer),
-                () -> registry.setCompatibility(request, CallAccess.current()));
+                observer,
+                () ->
+                        audit.run(
+                                request,
+                                () -> registry.setCompatibility(request, CallAccess.current())));
     }
 
     @Override
@@ -55,6 +61,6 @@ public final class SchemaRegistryService extends SchemaRegistryGrpc.SchemaRegist
     @Override
     public void resumeSchemas(
             ResumeSchemasRequest request, StreamObserver<ResumeSchemasResponse> observer) {
-        answer(audit.begin(request, observer), () -> registry.resume(CallAccess.current()));
+        answer(observer, () -> audit.run(request, () -> registry.resume(CallAccess.current())));
     }
 }

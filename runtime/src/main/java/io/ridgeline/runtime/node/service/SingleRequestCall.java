@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.runtime.call.CallFailure;
 import io.ridgeline.runtime.call.ThreadLocalOutput;
 import io.ridgeline.runtime.call.TrackedCall;
 import io.ridgeline.runtime.call.UnaryResponses;
@@ -37,6 +38,18 @@ abstract sealed class SingleRequestCall extends ServerCall.Listener<byte[]> {
         this.call = call;
         // A second message, which the method does not allow, must be noticed.
         call.request(2);
+    }
+
+    /// Parses a request. If a marshaller did, the client would see only an unknown error of the
+    /// server.
+    ///
+    /// @throws RefusedException if it is malformed
+    static <Q> Q parse(Parser<Q> parser, byte[] message) {
+        try {
+            return parser.parseFrom(message);
+        } catch (InvalidProtocolBufferException e) {
+            throw RefusedException.invalid("message", "cannot be parsed: " + e.getMessage());
+        }
     }
 
     /// Hands the request to the store.
@@ -84,28 +97,29 @@ abstract sealed class SingleRequestCall extends ServerCall.Listener<byte[]> {
         }
     }
 
-    /// An append, which the store parses itself.
-    static final class Write extends SingleRequestCall {
-        private final Function<byte[], CompletableFuture<EncodedMessage>> append;
+    /// A call with one response.
+    static final class Unary extends SingleRequestCall {
+        private final Function<byte[], CompletableFuture<EncodedMessage>> answer;
 
-        Write(
+        Unary(
                 ServerCall<byte[], EncodedMessage> call,
-                Function<byte[], CompletableFuture<EncodedMessage>> append) {
+                Function<byte[], CompletableFuture<EncodedMessage>> answer) {
             super(call);
-            this.append = append;
+            this.answer = answer;
         }
 
         @Override
         void start(byte[] message) {
-            CompletableFuture<?> _ =
-                    append.apply(message)
+            CallFailure.endOnFailure(
+                    super.call,
+                    answer.apply(message)
                             .handle((response, failure) -> {
                                 if (failure == null) {
                                     send(response);
                                 }
                                 end(failure == null ? null : UnaryResponses.refusal(failure));
                                 return true;
-                            });
+                            }));
         }
     }
 
@@ -136,11 +150,7 @@ abstract sealed class SingleRequestCall extends ServerCall.Listener<byte[]> {
 
         @Override
         void start(byte[] message) {
-            try {
-                task = read.apply(parser.parseFrom(message), this);
-            } catch (InvalidProtocolBufferException e) {
-                throw RefusedException.invalid("message", "cannot be parsed: " + e.getMessage());
-            }
+            task = read.apply(parse(parser, message), this);
         }
 
         @Override

@@ -31,8 +31,11 @@ public final class UsersService extends UsersGrpc.UsersImplBase {
     @Override
     public void addUser(AddUserRequest request, StreamObserver<UserChange> observer) {
         answer(
-                audit.begin(request.toBuilder().clearTokenHash().build(), observer),
-                () -> calls.run(() -> node.userCommands().add(request)));
+                observer,
+                () ->
+                        audit.run(
+                                request.toBuilder().clearTokenHash().build(),
+                                () -> calls.run(() -> node.userCommands().add(request))));
     }
 
     @Override
@@ -43,14 +46,20 @@ public final class UsersService extends UsersGrpc.UsersImplBase {
     @Override
     public void removeUser(RemoveUserRequest request, StreamObserver<UserChange> observer) {
         answer(
-                audit.begin(request, observer),
-                () -> calls.run(() -> node.userCommands().remove(request)));
+                observer,
+                () ->
+                        audit.run(
+                                request,
+                                () -> calls.run(() -> node.userCommands().remove(request))));
     }
 
     @Override
     public void rotateToken(RotateTokenRequest request, StreamObserver<UserChange> observer) {
         answer(
-                audit.begin(request.toBuilder().clearTokenHash().build(), observer),
-                () -> calls.run(() -> node.userCommands().rotate(request)));
+                observer,
+                () ->
+                        audit.run(
+                                request.toBuilder().clearTokenHash().build(),
+                                () -> calls.run(() -> node.userCommands().rotate(request))));
     }
 }

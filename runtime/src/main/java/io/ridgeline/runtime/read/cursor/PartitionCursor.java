@@ -104,6 +104,10 @@ public final class PartitionCursor {
         }
     }
 
+    public boolean isForward() {
+        return direction == Direction.FORWARD;
+    }
+
     public boolean isNarrowed() {
         return filtered != null;
     }
@@ -200,8 +204,9 @@ public final class PartitionCursor {
     /// May block on the disk.
     ///
     /// @param end the last log entry to read, inclusive
+    /// @param sink gets each event, which is valid only during the call, and returns false to stop
     /// @return whether anything was left to read
-    public boolean read(ReadIndex.UpTo end, int bytesMax, EventSink sink) {
+    public boolean read(ReadIndex.UpTo end, int bytesMax, BiPredicate<Transaction, Events> sink) {
         requireValid();
         if (direction == Direction.BACKWARD && next < 0) {
             return false;
@@ -231,22 +236,22 @@ public final class PartitionCursor {
         return new MergeSource.Page(entries, log.hiddenAmong(entries));
     }
 
-    private boolean readKey(QueryCursor matches, ReadIndex.UpTo end, int bytesMax, EventSink sink) {
+    private boolean readKey(
+            QueryCursor matches,
+            ReadIndex.UpTo end,
+            int bytesMax,
+            BiPredicate<Transaction, Events> sink) {
         if (matches.position() >= end.lastSequence()) {
             return false;
         }
-        logUpTo(end.index())
-                .readMatches(
-                        matches,
-                        end.lastSequence(),
-                        bytesMax,
-                        (transaction, event) -> sink.accept(partition, transaction, event));
+        logUpTo(end.index()).readMatches(matches, end.lastSequence(), bytesMax, sink);
 
         next = matches.position() + 1;
         return true;
     }
 
-    private boolean readStream(StreamKey key, long lastIndex, int bytesMax, EventSink sink) {
+    private boolean readStream(
+            StreamKey key, long lastIndex, int bytesMax, BiPredicate<Transaction, Events> sink) {
         if (lastIndex == exhaustedIndex) {
             return false;
         }
@@ -278,16 +283,16 @@ public final class PartitionCursor {
         return true;
     }
 
-    private boolean readEntries(List<Entry> entries, HiddenEvents hidden, EventSink sink) {
-        BiPredicate<Transaction, Events> reader =
-                (shown, event) -> sink.accept(partition, shown, event);
+    private boolean readEntries(
+            List<Entry> entries, HiddenEvents hidden, BiPredicate<Transaction, Events> sink) {
+
         BooleanSupplier skipGap =
                 () -> {
                     onGap();
                     return true;
                 };
-        EventSink remaining =
-                (_, transaction, event) -> hidden.show(transaction, event, reader, skipGap);
+        BiPredicate<Transaction, Events> remaining =
+                (transaction, event) -> hidden.show(transaction, event, sink, skipGap);
         for (Entry entry : entries) {
             Transaction transaction = entry.transaction();
             boolean more =
@@ -301,12 +306,12 @@ public final class PartitionCursor {
         return !entries.isEmpty();
     }
 
-    private boolean readForward(Transaction transaction, EventSink sink) {
+    private boolean readForward(Transaction transaction, BiPredicate<Transaction, Events> sink) {
         Events events = transaction.events();
         while (events.next()) {
             if (isIncluded(transaction, events) && number(events) >= next) {
                 next = number(events) + 1;
-                if (!sink.accept(partition, transaction, events)) {
+                if (!sink.test(transaction, events)) {
                     return false;
                 }
             }
@@ -316,12 +321,12 @@ public final class PartitionCursor {
 
     /// Events can be iterated only forward, so each one takes an iteration. That is cheap enough: a
     /// transaction has a limited number of events, and iterating skips their content.
-    private boolean readBackward(Transaction transaction, EventSink sink) {
+    private boolean readBackward(Transaction transaction, BiPredicate<Transaction, Events> sink) {
         for (int place = transaction.eventCount() - 1; place >= 0; place--) {
             Events event = eventAt(transaction, place);
             if (isIncluded(transaction, event) && number(event) <= next) {
                 next = number(event) - 1;
-                if (!sink.accept(partition, transaction, event)) {
+                if (!sink.test(transaction, event)) {
                     return false;
                 }
             }

@@ -32,12 +32,7 @@ public final class Positions {
     }
 
     /// The place after which a reader of a stream or key begins.
-    public record Start(Partition partition, long sequence) {
-        /// {@return the sequence if the place is in the given partition; otherwise -1}
-        public long sequenceIn(Partition other) {
-            return other.equals(partition) ? sequence : -1;
-        }
-    }
+    public record Start(Partition partition, long sequence) {}
 
     /// {@return the place of a position in the newest partition of the key that it names or
     /// implies}

@@ -29,12 +29,15 @@ public final class PendingScan {
     private final ScanContext context;
     private final CallReadIndexes readIndexes;
 
+    /// Null until the scan begins if its memory is not counted, since patterns can be large.
+    private @Nullable EventFilter filter;
+
     /// The plan of a read whose read indexes were requested.
     private @Nullable ScanPlan plan;
 
     private boolean isLinearizable;
 
-    /// @throws RefusedException if the reader may not see the stream
+    /// @throws RefusedException if the reader may not see the stream, or memory is short
     public PendingScan(ScanRequest request, ScanContext context) {
         if (request.source() instanceof Source.OfStream(StreamKey stream)) {
             context.access().requireStream(stream.stream());
@@ -42,6 +45,11 @@ public final class PendingScan {
         this.request = request;
         this.context = context;
         readIndexes = new CallReadIndexes(context.readIndexes(), context.wake());
+        CallMemory memory = context.memory();
+        if (memory != null) {
+            filter = request.filter().get();
+            memory.take(0, filter.heapBytes());
+        }
     }
 
     /// {@return the scan; null if the reader must wait until it is woken, and then ask again}
@@ -53,11 +61,10 @@ public final class PendingScan {
         if (ready == null) {
             return null;
         }
-        EventFilter filter = request.filter().get();
         MergeStart merge = ready.merge();
         CallMemory memory = context.memory();
-        if (memory != null) {
-            memory.take(merge == null ? 0 : ready.lanes().size(), filter.heapBytes(), end == null);
+        if (memory != null && merge != null) {
+            memory.take(ready.lanes().size(), 0);
         }
         Map<Partition, ReadIndex.UpTo> ends = new HashMap<>();
         // An ordered read ends at a time instead.
@@ -67,7 +74,7 @@ public final class PendingScan {
         EventScan.Scope scope =
                 new EventScan.Scope(
                         context.access(),
-                        filter,
+                        filter == null ? request.filter().get() : filter,
                         request.limit(),
                         ends,
                         end == null,

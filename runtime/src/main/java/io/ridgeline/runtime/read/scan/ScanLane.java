@@ -96,7 +96,7 @@ public final class ScanLane {
                 cursor.read(
                         end,
                         bytesMax,
-                        (_, transaction, event) -> {
+                        (transaction, event) -> {
                             long events = passTo(event.sequence());
                             return scan.deliver(
                                     cursor, transaction, event, cursor.isNarrowed() ? events : 1);
@@ -112,7 +112,8 @@ public final class ScanLane {
             passed = cursor.next() - 1;
         }
         lastPageSequence = passed;
-        isAtEnd = cursor.stream() == null && cursor.next() > end.lastSequence();
+        isAtEnd =
+                cursor.isForward() && cursor.stream() == null && cursor.next() > end.lastSequence();
         return true;
     }
 

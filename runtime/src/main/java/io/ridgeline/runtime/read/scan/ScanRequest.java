@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The events that a reader wants. Each factory throws [RefusedException] for an invalid request.
 ///
-/// @param filter compiled when the scan begins, so that a read that waits holds no pattern
+/// @param filter compiles the filter, or returns one that is shared
 /// @param limit the maximum number of events
 /// @param end null if the scan never ends, and waits for new events instead
 public record ScanRequest(

@@ -1,4 +1,4 @@
-package io.ridgeline.runtime.append;
+package io.ridgeline.runtime.call;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -7,19 +7,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jboss.logging.Logger;
 
 /// Ends calls whose answer caused an internal error.
-final class CallFailure {
+public final class CallFailure {
     private static final Logger LOG = Logger.getLogger(CallFailure.class);
 
     private CallFailure() {}
 
     /// Closes a call with `INTERNAL`, so that its client does not wait for the answer. Throws
     /// nothing, because the calling thread may be that of a shard.
-    static void end(ServerCall<?, ?> call, RuntimeException cause) {
+    public static void end(ServerCall<?, ?> call, RuntimeException cause) {
         if (call.isCancelled()) {
             LOG.debug("a client cancelled its call while the answer was written", cause);
             return;
         }
-        LOG.error("internal error while answering an append", cause);
+        LOG.error("internal error while answering a call", cause);
         try {
             call.close(Status.INTERNAL.withDescription("internal error: " + cause), new Metadata());
         } catch (IllegalStateException e) {
@@ -28,14 +28,14 @@ final class CallFailure {
     }
 
     /// Ends a call if a step on another thread fails.
-    static void endOnFailure(ServerCall<?, ?> call, CompletableFuture<?> step) {
+    public static void endOnFailure(ServerCall<?, ?> call, CompletableFuture<?> step) {
         CompletableFuture<?> _ =
                 step.whenComplete((_, failure) -> {
                     if (failure != null) {
                         end(
                                 call,
                                 new IllegalStateException(
-                                        "cannot submit checked appends", failure));
+                                        "a step of the call has failed", failure));
                     }
                 });
     }
