@@ -81,9 +81,8 @@ final class EventBodies {
     Future<Transaction> events(
             Exchange exchange, @Nullable StreamAddress target, Transaction transaction) {
         HttpServerRequest request = exchange.request();
-        boolean isStructured =
-                MediaTypes.withoutParameters(request.getHeader(HttpHeaders.CONTENT_TYPE))
-                        .startsWith("application/cloudevents");
+        String type = MediaTypes.withoutParameters(request.getHeader(HttpHeaders.CONTENT_TYPE));
+        boolean isStructured = type.startsWith("application/cloudevents");
         boolean isBinary = !isStructured && BinaryCloudEvent.isIn(request);
         if (!isBinary) {
             MediaTypes.require(request, TYPES);
@@ -93,10 +92,7 @@ final class EventBodies {
         }
         // The specification allows an empty batch. A condition, however, needs a write to be
         // checked.
-        boolean mayBeEmpty =
-                MediaTypes.withoutParameters(request.getHeader(HttpHeaders.CONTENT_TYPE))
-                                .equals(MediaTypes.CLOUD_EVENTS)
-                        && Conditions.areAbsent(exchange);
+        boolean mayBeEmpty = type.equals(MediaTypes.CLOUD_EVENTS) && Conditions.areAbsent(exchange);
         return exchange.body(
                 isBinary ? dataLimit : bodyLimit,
                 body ->
@@ -105,107 +101,100 @@ final class EventBodies {
                                 mayBeEmpty && body.isReadable(),
                                 () -> {
                                     InputLimits input = inputLimits(body);
-                                    InputStream in =
-                                            isBinary
-                                                    ? new ByteArrayInputStream(
-                                                            BinaryCloudEvent.toStructured(
-                                                                    request, body))
-                                                    : new ByteBufInputStream(body);
-                                    boolean isCloudEvent = isBinary || isStructured;
-                                    try (JsonSource source =
-                                            isCloudEvent
-                                                    ? new CloudEventsSource(
-                                                            in,
-                                                            input,
-                                                            Timestamps::parseUnambiguous,
-                                                            CloudEventsSource.SUBJECT)
-                                                    : new EventParser(
-                                                            in,
-                                                            input,
-                                                            Timestamps::parseUnambiguous,
-                                                            new Defaults(target, transaction))) {
-                                        for (InputEvent event = source.next();
-                                                event != null;
-                                                event = source.next()) {
-                                            StreamAddress named =
-                                                    new StreamAddress(
-                                                            event.stream(), event.partitionKey());
-                                            if (target != null
-                                                    && !isCloudEvent
-                                                    && !named.equals(target)) {
-                                                throw Problem.invalid(
-                                                        "body",
-                                                        "line %d: the event has the stream '%s' and the partition key '%s', which differ from those in the URL; post it to /v1/events"
-                                                                .formatted(
-                                                                        event.number(),
-                                                                        event.stream(),
-                                                                        event.partitionKey()));
-                                            }
-                                            add(
-                                                    transaction,
-                                                    target == null ? named : target,
-                                                    event.event());
-                                        }
+                                    if (isBinary) {
+                                        byte[] structured =
+                                                BinaryCloudEvent.toStructured(request, body);
+                                        addCloudEvents(
+                                                new ByteArrayInputStream(structured),
+                                                input,
+                                                target,
+                                                transaction);
+                                    } else if (isStructured) {
+                                        addCloudEvents(
+                                                new ByteBufInputStream(body),
+                                                input,
+                                                target,
+                                                transaction);
+                                    } else {
+                                        addEvents(body, target, transaction);
                                     }
                                 }));
+    }
+
+    /// The stream in the URL overrides their subjects.
+    private void addCloudEvents(
+            InputStream in,
+            InputLimits input,
+            @Nullable StreamAddress target,
+            Transaction transaction)
+            throws IOException {
+        try (JsonSource source =
+                new CloudEventsSource(
+                        in, input, Timestamps::parseUnambiguous, CloudEventsSource.SUBJECT)) {
+            for (InputEvent event = source.next(); event != null; event = source.next()) {
+                add(transaction, target == null ? addressOf(event) : target, event.event());
+            }
+        }
+    }
+
+    private void addEvents(ByteBuf body, @Nullable StreamAddress target, Transaction transaction)
+            throws IOException {
+        try (JsonSource source = parser(body, target, transaction)) {
+            for (InputEvent event = source.next(); event != null; event = source.next()) {
+                if (target != null && !addressOf(event).equals(target)) {
+                    throw Problem.invalid(
+                            "body",
+                            "line %d: the event has the stream '%s' and the partition key '%s', which differ from those in the URL; post it to /v1/events"
+                                    .formatted(
+                                            event.number(), event.stream(), event.partitionKey()));
+                }
+                add(transaction, addressOf(event), event.event());
+            }
+        }
     }
 
     /// Receives an object with events and conditions.
     Future<Transaction> transaction(Exchange exchange, Transaction transaction) {
         MediaTypes.require(exchange.request(), List.of(MediaTypes.JSON));
         return exchange.body(
-                bodyLimit,
-                body ->
-                        parse(
-                                transaction,
-                                false,
-                                () -> {
-                                    List<JsonValue> conditions = new ArrayList<>();
-                                    try (JsonSource source =
-                                            new EventParser(
-                                                    new ByteBufInputStream(body),
-                                                    inputLimits(body),
-                                                    Timestamps::parseUnambiguous,
-                                                    new Defaults(null, transaction))) {
-                                        source.readObject(
-                                                "events",
-                                                event ->
-                                                        add(
-                                                                transaction,
-                                                                new StreamAddress(
-                                                                        event.stream(),
-                                                                        event.partitionKey()),
-                                                                event.event()),
-                                                (name, json) -> {
-                                                    if (!name.equals("conditions")) {
-                                                        throw Problem.invalid(
-                                                                name,
-                                                                "is not a known field; there are events, conditions");
-                                                    } else if (!conditions.isEmpty()) {
-                                                        throw Problem.invalid(
-                                                                name, "appears twice");
-                                                    } else if (json.length()
-                                                            > CONDITIONS_CHARS_MAX) {
-                                                        throw tooLarge(
-                                                                name,
-                                                                "more than "
-                                                                        + CONDITIONS_CHARS_MAX
-                                                                        + " characters");
-                                                    }
-                                                    conditions.add(
-                                                            JsonValue.parse(
-                                                                    name,
-                                                                    json.equals("null")
-                                                                            ? "[]"
-                                                                            : json));
-                                                });
-                                    }
-                                    conditions.forEach(array ->
-                                            array.elements()
-                                                    .forEach(condition ->
-                                                            Conditions.add(
-                                                                    condition, transaction)));
-                                }));
+                bodyLimit, body -> parse(transaction, false, () -> addObject(body, transaction)));
+    }
+
+    private void addObject(ByteBuf body, Transaction transaction) throws IOException {
+        List<JsonValue> conditions = new ArrayList<>();
+        try (JsonSource source = parser(body, null, transaction)) {
+            source.readObject(
+                    "events",
+                    event -> add(transaction, addressOf(event), event.event()),
+                    (name, json) -> {
+                        if (!name.equals("conditions")) {
+                            throw Problem.invalid(
+                                    name, "is not a known field; there are events, conditions");
+                        } else if (!conditions.isEmpty()) {
+                            throw Problem.invalid(name, "appears twice");
+                        } else if (json.length() > CONDITIONS_CHARS_MAX) {
+                            throw tooLarge(
+                                    name, "more than " + CONDITIONS_CHARS_MAX + " characters");
+                        }
+                        conditions.add(JsonValue.parse(name, json.equals("null") ? "[]" : json));
+                    });
+        }
+        for (JsonValue array : conditions) {
+            array.elements().forEach(condition -> Conditions.add(condition, transaction));
+        }
+    }
+
+    private JsonSource parser(ByteBuf body, @Nullable StreamAddress target, Transaction transaction)
+            throws IOException {
+        return new EventParser(
+                new ByteBufInputStream(body),
+                inputLimits(body),
+                Timestamps::parseUnambiguous,
+                new Defaults(target, transaction));
+    }
+
+    private static StreamAddress addressOf(InputEvent event) {
+        return new StreamAddress(event.stream(), event.partitionKey());
     }
 
     private InputLimits inputLimits(ByteBuf body) {
