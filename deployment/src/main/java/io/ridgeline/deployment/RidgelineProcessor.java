@@ -51,7 +51,7 @@ final class RidgelineProcessor {
         ProviderRegistry providers =
                 ProviderRegistry.bundled(Thread.currentThread().getContextClassLoader());
         for (ProviderKind kind : ProviderKind.values()) {
-            LOG.debugf("bundled providers for %s: %s", kind.key(), providers.ids(kind));
+            LOG.debugf("bundled providers for %s: %s", kind.key(), providers.of(kind).keySet());
         }
     }
 

@@ -29,21 +29,9 @@ final class ConfigValidator {
         number("partitions", config.partitions(), 1, 4_096);
         autoOrNumber("buckets", config.buckets(), 64);
         duration("stop-grace", config.stopGrace());
-        require(
-                List.of("manual", "auto").contains(config.balance()),
-                "balance",
-                config.balance(),
-                "manual or auto");
-        require(
-                config.replaceAfter().toSeconds() > 0 && config.replaceAfter().toDays() <= 365,
-                "replace-after",
-                config.replaceAfter().toString(),
-                "1s to 365d");
-        require(
-                List.of("off", "warn", "enforce").contains(config.schema().validation()),
-                "schema.validation",
-                config.schema().validation(),
-                "off, warn or enforce");
+        oneOf("balance", config.balance(), "manual", "auto");
+        upToAYear("replace-after", config.replaceAfter());
+        oneOf("schema.validation", config.schema().validation(), "off", "warn", "enforce");
         check(config.tls());
         check(config.auth());
         check(config.limits());
@@ -79,11 +67,7 @@ final class ConfigValidator {
     }
 
     private static void check(RidgelineConfig.Quorum quorum) {
-        require(
-                List.of("off", "write", "replicas").contains(quorum.adapt()),
-                "quorum.adapt",
-                quorum.adapt(),
-                "off, write or replicas");
+        oneOf("quorum.adapt", quorum.adapt(), "off", "write", "replicas");
         number("quorum.min-write", quorum.minWrite(), 1, REPLICAS_MAX);
         number("quorum.min-replicas", quorum.minReplicas(), 1, REPLICAS_MAX);
         duration("quorum.adapt-after", quorum.adaptAfter());
@@ -219,8 +203,7 @@ final class ConfigValidator {
 
     private static void name(String key, String value) {
         try {
-            NodeId checked = new NodeId(value);
-            require(checked.name().equals(value), key, value, "a name");
+            NodeId _ = new NodeId(value);
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(
                     "ridgeline." + key, value, "1 to 63 characters of a-z, A-Z, 0-9, ., _, -", e);
@@ -251,6 +234,13 @@ final class ConfigValidator {
                 "limits.event-bytes",
                 limits.eventBytes().asLongValue() + " bytes",
                 "at most ridgeline.limits.transaction-bytes, " + transaction);
+    }
+
+    private static void oneOf(String key, String value, String... choices) {
+        List<String> all = List.of(choices);
+        String expected =
+                String.join(", ", all.subList(0, all.size() - 1)) + " or " + all.getLast();
+        require(all.contains(value), key, value, expected);
     }
 
     private static void number(String key, long value, long min, long max) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -297,14 +298,16 @@ public final class NodeConfiguration {
 
     private InstalledProvider selectedProvider(ProviderKind kind) {
         String id = selectedId(kind);
-        List<String> ids = providers.ids(kind);
-        if (!ids.contains(id)) {
+        SortedMap<String, InstalledProvider> installed = providers.of(kind);
+        InstalledProvider selected = installed.get(id);
+        if (selected == null) {
+            Set<String> ids = installed.keySet();
             throw new ConfigurationException(
                     kind.typeKey(),
                     id,
                     "one of " + String.join(", ", ids) + suggestion(SimilarNames.closest(id, ids)));
         }
-        return providers.get(kind, id);
+        return selected;
     }
 
     private String selectedId(ProviderKind kind) {
@@ -315,11 +318,6 @@ public final class NodeConfiguration {
             case QUORUM -> values.quorum().type();
             case SCHEMA -> throw new IllegalArgumentException("all schema formats are active");
         };
-    }
-
-    /// {@return the context for the selected provider of a kind}
-    ProviderContext providerContext(ProviderKind kind) {
-        return providerContext(selectedProvider(kind));
     }
 
     private ProviderContext providerContext(InstalledProvider provider) {

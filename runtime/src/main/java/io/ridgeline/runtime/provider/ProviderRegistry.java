@@ -2,21 +2,20 @@ package io.ridgeline.runtime.provider;
 
 import io.ridgeline.runtime.provider.ProviderException.Kind;
 import io.ridgeline.spi.Provider;
-import io.ridgeline.spi.config.ConfigurationException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.EnumMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.ServiceLoader;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// All providers that are available to a node, by kind and id.
 public final class ProviderRegistry {
@@ -29,11 +28,7 @@ public final class ProviderRegistry {
     private final Map<ProviderKind, SortedMap<String, InstalledProvider>> installed =
             new EnumMap<>(ProviderKind.class);
 
-    private ProviderRegistry() {
-        for (ProviderKind kind : ProviderKind.values()) {
-            installed.put(kind, new TreeMap<>());
-        }
-    }
+    private ProviderRegistry() {}
 
     /// {@return the providers on the class path of a class loader}
     ///
@@ -83,8 +78,7 @@ public final class ProviderRegistry {
     }
 
     private static String versionInManifest(Class<?> type) {
-        @Nullable String version = type.getPackage().getImplementationVersion();
-        return version == null ? "" : version;
+        return Objects.requireNonNullElse(type.getPackage().getImplementationVersion(), "");
     }
 
     /// @param plugin the plugin, for error messages
@@ -92,10 +86,7 @@ public final class ProviderRegistry {
             ClassLoader loader, String origin, Function<Class<?>, String> version, String plugin) {
         for (ProviderKind kind : ProviderKind.values()) {
             try {
-                Iterator<? extends Provider> providers =
-                        ServiceLoader.load(kind.contract(), loader).iterator();
-                while (providers.hasNext()) {
-                    Provider provider = providers.next();
+                for (Provider provider : ServiceLoader.load(kind.contract(), loader)) {
                     add(
                             InstalledProvider.of(
                                     kind,
@@ -113,7 +104,10 @@ public final class ProviderRegistry {
     }
 
     private void add(InstalledProvider added) {
-        InstalledProvider other = of(added.kind()).putIfAbsent(added.id(), added);
+        InstalledProvider other =
+                installed
+                        .computeIfAbsent(added.kind(), _ -> new TreeMap<>())
+                        .putIfAbsent(added.id(), added);
         if (other != null) {
             throw new ProviderException(
                     Kind.CONFLICT,
@@ -128,33 +122,13 @@ public final class ProviderRegistry {
         }
     }
 
-    private SortedMap<String, InstalledProvider> of(ProviderKind kind) {
-        SortedMap<String, InstalledProvider> ofKind = installed.get(kind);
-        if (ofKind == null) {
-            throw new IllegalStateException(kind.key());
-        }
-        return ofKind;
-    }
-
     /// {@return all providers, sorted by kind and id}
     public List<InstalledProvider> all() {
         return installed.values().stream().flatMap(ofKind -> ofKind.values().stream()).toList();
     }
 
-    /// {@return the ids of all providers of a kind, sorted}
-    public List<String> ids(ProviderKind kind) {
-        return List.copyOf(of(kind).keySet());
-    }
-
-    /// {@return the provider with an id}
-    ///
-    /// @throws ConfigurationException if there is none
-    public InstalledProvider get(ProviderKind kind, String id) {
-        InstalledProvider known = of(kind).get(id);
-        if (known == null) {
-            throw new ConfigurationException(
-                    kind.typeKey(), id, "one of " + String.join(", ", ids(kind)));
-        }
-        return known;
+    /// {@return the providers of a kind, by id}
+    public SortedMap<String, InstalledProvider> of(ProviderKind kind) {
+        return Collections.unmodifiableSortedMap(installed.getOrDefault(kind, new TreeMap<>()));
     }
 }

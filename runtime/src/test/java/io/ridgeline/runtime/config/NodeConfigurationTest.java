@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.spi.config.ConfigurationException;
+import io.ridgeline.spi.storage.EventStorageProvider;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.time.Duration;
@@ -102,13 +103,15 @@ class NodeConfigurationTest {
                         Map.of("RIDGELINE_STORAGE_FILE_CACHE_SIZE", "1M"));
         assertThat(
                         configuration
-                                .providerContext(ProviderKind.STORAGE)
+                                .provider(ProviderKind.STORAGE, EventStorageProvider.class)
+                                .call((_, context) -> context)
                                 .config()
                                 .memorySize("segment-size"))
                 .isEqualTo(16 << 20);
         assertThat(
                         configuration
-                                .providerContext(ProviderKind.STORAGE)
+                                .provider(ProviderKind.STORAGE, EventStorageProvider.class)
+                                .call((_, context) -> context)
                                 .config()
                                 .memorySize("cache-size"))
                 .isEqualTo(1 << 20);

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,8 @@ class ProviderRegistryTest {
     }
 
     private QuorumPolicy create(String id, Duration startTimeout) {
-        InstalledProvider installed = load().get(ProviderKind.QUORUM, id);
+        InstalledProvider installed =
+                Objects.requireNonNull(load().of(ProviderKind.QUORUM).get(id));
         ProviderContext context =
                 new ProviderContext(
                         new NodeId("n1"),
@@ -64,8 +66,9 @@ class ProviderRegistryTest {
         @Test
         void areFoundBesideTheBundledProviders() throws IOException {
             plugin("mine", "mine").version("1.2.3").write();
-            assertThat(load().ids(ProviderKind.QUORUM)).containsExactly("majority", "mine");
-            InstalledProvider mine = load().get(ProviderKind.QUORUM, "mine");
+            assertThat(load().of(ProviderKind.QUORUM).keySet()).containsExactly("majority", "mine");
+            InstalledProvider mine =
+                    Objects.requireNonNull(load().of(ProviderKind.QUORUM).get("mine"));
             assertThat(mine.version()).isEqualTo("1.2.3");
             assertThat(mine.origin()).isEqualTo(providers().resolve("mine").toString());
             assertThat(create("mine", LONG).quorum(3).write()).isEqualTo(2);
@@ -73,14 +76,14 @@ class ProviderRegistryTest {
 
         @Test
         void areOptional() {
-            assertThat(load().ids(ProviderKind.STORAGE)).containsExactly("file");
+            assertThat(load().of(ProviderKind.STORAGE).keySet()).containsExactly("file");
         }
 
         @Test
         void withTheSameClassNamesAreIsolated() throws IOException {
             plugin("a", "first").write();
             plugin("b", "second").write();
-            assertThat(load().ids(ProviderKind.QUORUM))
+            assertThat(load().of(ProviderKind.QUORUM).keySet())
                     .containsExactly("first", "majority", "second");
         }
 
