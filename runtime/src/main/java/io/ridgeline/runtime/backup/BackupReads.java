@@ -59,34 +59,19 @@ final class BackupReads {
         if (request.getCut() != 0) {
             return cut(partition, request.getCut());
         }
-        CompletableFuture<ReadIndex> published = new CompletableFuture<>();
-
-        readIndexes.request(
-                partition,
-                new Level.Linearizable(request.getAwaitTransactions() ? "" : null),
-                System.nanoTime() + timeout.toNanos(),
-                index -> ReadIndexes.afterPublishing(partition, () -> published.complete(index)));
-        return published.thenApplyAsync(
-                index ->
-                        switch (index) {
-                            case ReadIndex.Refused(Refusal refusal) ->
-                                    throw new RefusedException(refusal);
-                            case ReadIndex.UpTo upTo -> {
-                                PartitionView state = stateWith(partition, upTo.lastSequence());
-                                yield describe(partition, state, state.lastSequence())
-                                        .setTimeMillis(System.currentTimeMillis())
-                                        .setClock(
-                                                hasCommitTimes(state)
-                                                        ? context.time().clock().now()
-                                                        : 0)
-                                        .build();
-                            }
-                        },
-                executor);
+        Level level = new Level.Linearizable(request.getAwaitTransactions() ? "" : null);
+        return readIndexes
+                .requestPublished(partition, level, timeout.toNanos())
+                .thenApplyAsync(index -> describeEnd(partition, index.orThrow()), executor);
     }
 
-    private static boolean hasCommitTimes(PartitionView state) {
-        return state.logVersion() >= Protocol.COMMIT_TIMES;
+    private BackupPoint describeEnd(Partition partition, ReadIndex.UpTo end) {
+        PartitionView state = stateWith(partition, end.lastSequence());
+        boolean hasCommitTimes = state.logVersion() >= Protocol.COMMIT_TIMES;
+        return describe(partition, state, state.lastSequence())
+                .setTimeMillis(System.currentTimeMillis())
+                .setClock(hasCommitTimes ? context.time().clock().now() : 0)
+                .build();
     }
 
     private CompletableFuture<BackupPoint> cut(Partition partition, long time) {

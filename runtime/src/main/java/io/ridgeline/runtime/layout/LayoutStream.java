@@ -16,7 +16,6 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
-import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -41,19 +40,16 @@ record LayoutStream(NodeContext context, Partition partition) {
     ///
     /// @param lastIndex the last confirmed entry
     Tail read(long lastIndex) {
-        for (Entry entry :
-                ConfirmedLog.of(partition, lastIndex).stream(
-                        KEY, Long.MAX_VALUE, Direction.BACKWARD, 1)) {
-            Events event = entry.transaction().events();
-            if (event.next()) {
-                return new Tail(
-                        new Expectation.ExactVersion(event.version()),
-                        event.type().equals(NAME)
-                                ? Optional.of(ClusterLayout.decode(event.data()))
-                                : Optional.empty());
-            }
+        Entry last = ConfirmedLog.of(partition, lastIndex).last(KEY).orElse(null);
+        if (last == null) {
+            return new Tail(new Expectation.NoStream(), Optional.empty());
         }
-        return new Tail(new Expectation.NoStream(), Optional.empty());
+        Events event = last.transaction().firstEvent();
+        return new Tail(
+                new Expectation.ExactVersion(event.version()),
+                event.type().equals(NAME)
+                        ? Optional.of(ClusterLayout.decode(event.data()))
+                        : Optional.empty());
     }
 
     /// {@return the end of the stream, with a linearizable read}

@@ -11,7 +11,6 @@ import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.read.position.ReadIndexes;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.NodeId;
@@ -25,7 +24,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Answers the fetches of other nodes from the replicas of this one. Thread-safe.
@@ -170,24 +168,18 @@ final class FetchServer {
                 in.flag()
                         ? new Level.Session(history, in.zigzag())
                         : new Level.Linearizable(in.flag() ? in.string() : null);
-        CompletableFuture<ReadIndex> found = new CompletableFuture<>();
-        readIndexes.request(
-                partition,
-                level,
-                System.nanoTime() + timeoutNanos,
-                index -> ReadIndexes.afterPublishing(partition, () -> found.complete(index)));
         // A shard that has stopped does not answer.
         ReadIndex stopped = new ReadIndex.Refused(PartitionRefusals.unreadable(partition.id()));
-        switch (found.completeOnTimeout(
-                        stopped, timeoutNanos + TimeUnit.SECONDS.toNanos(1), TimeUnit.NANOSECONDS)
-                .join()) {
-            case ReadIndex.Refused(Refusal why) -> throw new RefusedException(why);
-            case ReadIndex.UpTo upTo -> {
-                views.write(List.of(partition), out);
-                out.varint(upTo.index());
-                out.zigzag(upTo.lastSequence());
-                FetchCodec.optional(upTo.end(), out, FetchCodec::end);
-            }
-        }
+        long waitNanos = timeoutNanos + TimeUnit.SECONDS.toNanos(1);
+        ReadIndex.UpTo upTo =
+                readIndexes
+                        .requestPublished(partition, level, timeoutNanos)
+                        .completeOnTimeout(stopped, waitNanos, TimeUnit.NANOSECONDS)
+                        .join()
+                        .orThrow();
+        views.write(List.of(partition), out);
+        out.varint(upTo.index());
+        out.zigzag(upTo.lastSequence());
+        FetchCodec.optional(upTo.end(), out, FetchCodec::end);
     }
 }

@@ -4,10 +4,20 @@ import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
 import org.jspecify.annotations.Nullable;
 
 /// The position up to which a read sees a partition, or the reason why it is refused.
 public sealed interface ReadIndex {
+    /// {@return the position}
+    ///
+    /// @throws RefusedException if the read is refused
+    default UpTo orThrow() {
+        return switch (this) {
+            case UpTo end -> end;
+            case Refused(Refusal refusal) -> throw new RefusedException(refusal);
+        };
+    }
 
     /// The read sees everything up to this position.
     ///

@@ -8,7 +8,6 @@ import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
-import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.remote.Guards;
 import io.ridgeline.runtime.remote.NoAnswerException;
 import io.ridgeline.runtime.remote.RemoteNodes;
@@ -125,12 +124,21 @@ public final class ReadIndexes {
         request(partition, level, System.nanoTime() + timeout.toNanos(), answer::complete);
         // The engine answers by the deadline, unless its disk is stalled.
         ReadIndex stalled = new ReadIndex.Refused(PartitionRefusals.unreadable(partition.id()));
-        return switch (answer.completeOnTimeout(
-                        stalled, 2 * timeout.toNanos(), TimeUnit.NANOSECONDS)
-                .join()) {
-            case ReadIndex.UpTo end -> end;
-            case ReadIndex.Refused refused -> throw new RefusedException(refused.refusal());
-        };
+        return answer.completeOnTimeout(stalled, 2 * timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .join()
+                .orThrow();
+    }
+
+    /// {@return the read index of a partition, once the state that belongs to it is published}
+    public CompletableFuture<ReadIndex> requestPublished(
+            Partition partition, Level level, long timeoutNanos) {
+        CompletableFuture<ReadIndex> answer = new CompletableFuture<>();
+        request(
+                partition,
+                level,
+                System.nanoTime() + timeoutNanos,
+                index -> afterPublishing(partition, () -> answer.complete(index)));
+        return answer;
     }
 
     /// Does not block, so a shard's thread may call it.

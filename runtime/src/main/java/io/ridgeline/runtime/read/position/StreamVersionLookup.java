@@ -3,23 +3,18 @@ package io.ridgeline.runtime.read.position;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
-import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
-import java.util.List;
 
 /// Finds versions of a stream in its partition, trimmed ones included.
 public record StreamVersionLookup(ConfirmedLog log, StreamKey stream) {
 
     /// {@return the version that the next event of the stream gets}
     public long nextVersion() {
-        List<Entry> last = log.stream(stream, Long.MAX_VALUE, Direction.BACKWARD, 1);
-        if (last.isEmpty()) {
-            return 0;
-        }
-        Transaction transaction = last.getFirst().transaction();
-        int place = transaction.streams().indexOf(stream);
-        return transaction.nextVersion(place);
+        return log.last(stream)
+                .map(Entry::transaction)
+                .map(last -> last.nextVersion(last.streams().indexOf(stream)))
+                .orElse(0L);
     }
 
     /// {@return the version of the first event of the stream after a sequence of the partition; the
