@@ -11,7 +11,6 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
-import io.ridgeline.spi.event.Trim;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
@@ -58,25 +57,6 @@ public final class InternalAppend {
                 unknown);
     }
 
-    /// Deletes the events of a stream up to a version, and blocks until that is confirmed.
-    ///
-    /// @param unknown the error for an unknown outcome
-    /// @throws RefusedException if it fails, or if its outcome is unknown
-    public static void trim(
-            NodeContext context,
-            Partition partition,
-            StreamKey stream,
-            long lastVersion,
-            Refusal unknown) {
-        long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
-        execute(
-                context,
-                partition,
-                new Trim(stream, lastVersion, 0).toTransaction(UUID.randomUUID(), nowMicros),
-                List.of(),
-                unknown);
-    }
-
     /// {@return the result of a write, which comes within some seconds}
     public static CompletableFuture<AppendResult> submit(
             Partition partition, Transaction transaction, List<AppendCondition> conditions) {
@@ -98,7 +78,12 @@ public final class InternalAppend {
         return answer.completeOnTimeout(stalled, 2 * TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
     }
 
-    private static boolean execute(
+    /// Writes a transaction, and blocks until it is confirmed.
+    ///
+    /// @param unknown the error for an unknown outcome
+    /// @return false if a stream is not as expected
+    /// @throws RefusedException if it fails, or if its outcome is unknown
+    public static boolean execute(
             NodeContext context,
             Partition partition,
             Transaction transaction,

@@ -24,8 +24,8 @@ import io.ridgeline.runtime.command.ShardCommands;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.event.Transaction;
@@ -100,27 +100,21 @@ public final class BackupCalls {
     public CompletableFuture<TimeMarkPage> timeMarks(
             ListTimeMarksRequest request, CallAccess caller) {
         caller.requireAllEvents("ListTimeMarks");
-        TimeMarks started = timeMarks;
-        if (started == null) {
-            throw new RefusedException(Refusal.starting());
-        }
-        return started.list(request);
+        return Require.started(timeMarks).list(request);
     }
 
     /// Stores the time of a complete backup.
     public CompletableFuture<RecordBackupResponse> record(
             RecordBackupRequest request, CallAccess caller) {
         caller.requireAllEvents("RecordBackup");
-        TimeMarks marks = timeMarks;
-        LastBackup last = lastBackup;
         if (request.getTimeMillis() <= 0) {
             throw RefusedException.of(
                     ErrorCode.INVALID_REQUEST,
                     "time_millis is %d, expected a time above 0"
                             .formatted(request.getTimeMillis()));
-        } else if (marks == null || last == null) {
-            throw new RefusedException(Refusal.starting());
         }
+        TimeMarks marks = Require.started(timeMarks);
+        LastBackup last = Require.started(lastBackup);
         return CompletableFuture.supplyAsync(
                 () -> {
                     last.record(request.getTimeMillis(), System.currentTimeMillis());

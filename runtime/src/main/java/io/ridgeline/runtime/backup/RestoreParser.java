@@ -9,6 +9,7 @@ import io.ridgeline.engine.state.Origin;
 import io.ridgeline.engine.state.SkippedEvent;
 import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.event.Erasure;
@@ -34,11 +35,11 @@ public final class RestoreParser {
 
     /// {@return the origin of the partition while it is being restored}
     public static Origin origin(BeginRestoreRequest request) {
-        require(request.getLastSequence() >= -1, "last_sequence", "is below -1");
+        Require.valid(request.getLastSequence() >= -1, "last_sequence", "is below -1");
         requireCount("ancestors", request.getAncestorsCount(), 1, ANCESTORS_MAX);
         List<Origin.Ancestor> ancestors = new ArrayList<>();
         for (AncestorHistory each : request.getAncestorsList()) {
-            require(each.getHistory() >= 0, "ancestors.history", "is too large");
+            Require.valid(each.getHistory() >= 0, "ancestors.history", "is too large");
             ancestors.add(
                     new Origin.Ancestor(
                             uuid("ancestors.cluster", each.getCluster()),
@@ -54,11 +55,11 @@ public final class RestoreParser {
         requireCount("skipped", request.getSkippedCount(), 0, SkippedEvents.MAX);
         List<SkippedEvent> events = new ArrayList<>();
         for (SkipRecord each : request.getSkippedList()) {
-            require(
+            Require.valid(
                     each.getSequence() >= 0 && each.getSequence() <= request.getLastSequence(),
                     "skipped.sequence",
                     "is after last_sequence");
-            require(
+            Require.valid(
                     each.getVersion() >= 0 && each.getSerializedSize() <= SKIP_BYTES_MAX,
                     "skipped",
                     "has a value that is too large");
@@ -92,7 +93,7 @@ public final class RestoreParser {
                         "payloads", "is not a transaction: " + e.getMessage());
             }
             // Erasures and the placeholders of lost events have keys that were never routed.
-            require(
+            Require.valid(
                     partitions.allOfSlot(Slots.slotOf(transaction.partitionKey())).stream()
                                     .anyMatch(owner -> owner.id().value() == request.getPartition())
                             || Erasure.isIn(transaction)
@@ -118,15 +119,9 @@ public final class RestoreParser {
     }
 
     private static void requireCount(String field, int count, int min, int max) {
-        require(
+        Require.valid(
                 count >= min && count <= max,
                 field,
                 "has %d elements, expected %d to %d".formatted(count, min, max));
-    }
-
-    private static void require(boolean holds, String field, String problem) {
-        if (!holds) {
-            throw RefusedException.invalid(field, problem);
-        }
     }
 }

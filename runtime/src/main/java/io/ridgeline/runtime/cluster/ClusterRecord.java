@@ -166,9 +166,7 @@ public final class ClusterRecord {
         out.u8(0);
         out.u8(version);
         out.uuid(clusterId);
-        ByteBuffer facts = founding.encode();
-        out.varint(facts.remaining());
-        out.raw(facts);
+        out.sized(founding.encode());
         List<NodeId> nodes = founding.nodes();
         out.varint(placements.size());
         placements.forEach((partition, placement) -> {

@@ -40,16 +40,6 @@ public record Hello(
     /// The feature of nodes that exchange users.
     private static final int USERS = 1;
 
-    /// Creates the hello of a node without a layout.
-    public Hello(
-            Incarnation run,
-            String clientAddress,
-            ProtocolVersions versions,
-            FoundingFacts founding,
-            @Nullable ClusterRecord record) {
-        this(run, clientAddress, versions, founding, record, null);
-    }
-
     Hello withRun(Incarnation next) {
         return new Hello(next, clientAddress, versions, founding, record, layout);
     }
@@ -78,19 +68,14 @@ public record Hello(
         out.string(run.node().name());
         out.u64(run.startedAt());
         out.string(clientAddress);
-        writeBlock(founding.encode(), out);
-        writeBlock(record == null ? ByteBuffer.allocate(0) : record.encode(), out);
+        out.sized(founding.encode());
+        out.sized(record == null ? ByteBuffer.allocate(0) : record.encode());
         out.varint(versions.min());
         out.varint(versions.max());
         out.u64(receiverStart);
-        writeBlock(layout == null ? ByteBuffer.allocate(0) : layout.encode(), out);
+        out.sized(layout == null ? ByteBuffer.allocate(0) : layout.encode());
         out.varint(USERS);
         return out.finish();
-    }
-
-    private static void writeBlock(ByteBuffer bytes, ByteWriter out) {
-        out.varint(bytes.remaining());
-        out.raw(bytes);
     }
 
     /// {@return the protocol versions of the sender}

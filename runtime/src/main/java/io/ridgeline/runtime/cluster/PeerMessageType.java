@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.cluster;
 
+import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,13 @@ public enum PeerMessageType {
     /// {@return the type of a message; null for a frame of the engine}
     public static @Nullable PeerMessageType of(ByteBuffer message) {
         return message.hasRemaining() ? BY_BYTE[message.get(message.position()) & 0xFF] : null;
+    }
+
+    /// {@return a reader of a message, after its type}
+    public static ByteReader body(ByteBuffer message) {
+        ByteReader in = new ByteReader(message);
+        in.skip(1);
+        return in;
     }
 
     /// {@return a message that has only its type so far}

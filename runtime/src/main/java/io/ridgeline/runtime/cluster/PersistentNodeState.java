@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// The state of a node that survives a restart, apart from its logs: its name, the record of its
 /// cluster, and the highest start time that it knows.
@@ -83,11 +84,20 @@ public final class PersistentNodeState {
     /// @param folder the data folder, for error messages
     /// @throws StorageException if this release cannot read the record
     public static Optional<ClusterRecord> storedRecord(EventStorage storage, Path folder) {
+        return read(storage, ClusterRecord.NAME, ClusterRecord::decode, ", in " + folder);
+    }
+
+    /// {@return a value that the storage keeps outside its logs; empty if there is none}
+    ///
+    /// @param advice ends the message of the error
+    /// @throws StorageException if this release cannot decode the value
+    public static <T> Optional<T> read(
+            EventStorage storage, String name, Function<ByteBuffer, T> decode, String advice) {
         try {
-            return storage.read(ClusterRecord.NAME).map(ClusterRecord::decode);
+            return storage.read(name).map(decode);
         } catch (MalformedDataException e) {
             throw new StorageException(
-                    StorageException.Kind.UNKNOWN_VERSION, e.getMessage() + ", in " + folder, e);
+                    StorageException.Kind.UNKNOWN_VERSION, e.getMessage() + advice, e);
         }
     }
 

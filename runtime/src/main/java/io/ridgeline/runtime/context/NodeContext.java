@@ -3,6 +3,7 @@ package io.ridgeline.runtime.context;
 import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.runtime.time.NodeTime;
@@ -39,11 +40,7 @@ public final class NodeContext {
     ///
     /// @throws RefusedException while the node is starting
     public PartitionTable partitions() {
-        PartitionTable table = partitions.get();
-        if (table == null) {
-            throw new RefusedException(Refusal.starting());
-        }
-        return table;
+        return Require.started(partitions.get());
     }
 
     /// {@return whether the node has opened its partitions}

@@ -132,8 +132,7 @@ public final class PeerRequests<A> {
     }
 
     private void onMessage(NodeId from, ByteBuffer message) {
-        ByteReader in = new ByteReader(message);
-        in.skip(1);
+        ByteReader in = PeerMessageType.body(message);
         int kind = in.u8();
         long id = in.u64();
         CompletableFuture<A> answer = awaited.get(id);

@@ -8,8 +8,7 @@ import io.ridgeline.runtime.cluster.PeerMessageType;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.context.PeerRequests;
 import io.ridgeline.runtime.context.RunningNode;
-import io.ridgeline.runtime.refusal.Refusal;
-import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -114,7 +113,7 @@ final class Receipts {
                         .flatMap(Optional::stream)
                         .toList();
         Set<NodeId> nodes = new TreeSet<>();
-        node().members().stream().map(Member::node).forEach(nodes::add);
+        Require.started(running.get()).members().stream().map(Member::node).forEach(nodes::add);
         logs.forEach(log -> nodes.addAll(log.partition().replicas()));
         List<CompletableFuture<NodeErasure>> answers =
                 nodes.stream()
@@ -152,14 +151,6 @@ final class Receipts {
                                 .formatted(recovered));
     }
 
-    private RunningNode node() {
-        RunningNode node = running.get();
-        if (node == null) {
-            throw new RefusedException(Refusal.starting());
-        }
-        return node;
-    }
-
     private static void encode(List<LastErasure> erasures, ByteWriter out) {
         out.varint(erasures.size());
         for (LastErasure each : erasures) {
@@ -192,7 +183,7 @@ final class Receipts {
     private NodeErasure localState(List<LastErasure> erasures) {
         NodeErasure.Builder state =
                 NodeErasure.newBuilder().setNode(context.self().name()).setStorage(storage);
-        List<ShardLoop> loops = node().loops();
+        List<ShardLoop> loops = Require.started(running.get()).loops();
         if (erasures.isEmpty()) {
             return state.setState(NodeErasure.State.FINISHED).build();
         } else if (!loops.stream().allMatch(ShardLoop::canErase)) {

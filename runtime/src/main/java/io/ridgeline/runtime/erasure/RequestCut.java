@@ -11,6 +11,7 @@ import io.ridgeline.runtime.append.InternalAppend;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
@@ -50,10 +51,8 @@ record RequestCut(@Nullable Map<PartitionId, Long> lastOrdinals) {
     /// @throws RefusedException if the id belongs to another selection, or cannot be recorded
     static RequestCut of(EraseRequest request, List<LogView> logs, NodeContext context) {
         int idBytes = request.getRequestIdBytes().size();
-        if (idBytes > ID_BYTES_MAX) {
-            throw new RefusedException(
-                    Refusal.tooLarge("request_id", "fixed", "bytes", idBytes, ID_BYTES_MAX));
-        } else if (idBytes == 0 || request.hasEvents()) {
+        Require.atMost("request_id", "bytes", idBytes, ID_BYTES_MAX);
+        if (idBytes == 0 || request.hasEvents()) {
             return NONE;
         }
         List<LogView> owners = logs.stream().filter(log -> log.hasKey(KEY)).toList();

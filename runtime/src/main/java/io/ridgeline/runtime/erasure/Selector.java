@@ -5,8 +5,8 @@ import io.ridgeline.api.v1.EventKeys;
 import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.access.CallAccess;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Events;
@@ -58,9 +58,7 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
                 yield ofStream(new StreamKey(key == null ? stream : key, stream));
             }
             case KEY -> {
-                if (key != null) {
-                    throw RefusedException.invalid("partition_key", "cannot be combined with key");
-                }
+                Require.valid(key == null, "partition_key", "cannot be combined with key");
                 yield ofQuery(name("key", request.getKey()), Query.ALL);
             }
             case TAG -> ofQuery(key, query(request.getTag()));
@@ -69,10 +67,7 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
                             key,
                             Uuids.parse("event_id", request.getEventId().asReadOnlyByteBuffer()));
             case EVENTS -> {
-                if (key != null) {
-                    throw RefusedException.invalid(
-                            "partition_key", "cannot be combined with events");
-                }
+                Require.valid(key == null, "partition_key", "cannot be combined with events");
                 yield ofEvents(request.getEvents());
             }
             case SELECTION_NOT_SET ->
@@ -179,11 +174,7 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
     }
 
     private static Selector ofEvents(EventKeys events) {
-        if (events.getKeysCount() > Erasure.EVENTS_MAX) {
-            throw new RefusedException(
-                    Refusal.tooLarge(
-                            "events", "fixed", "count", events.getKeysCount(), Erasure.EVENTS_MAX));
-        }
+        Require.atMost("events", "count", events.getKeysCount(), Erasure.EVENTS_MAX);
         Map<String, Set<UUID>> ids = new HashMap<>();
         for (EventKeys.Key each : events.getKeysList()) {
             ids.computeIfAbsent(

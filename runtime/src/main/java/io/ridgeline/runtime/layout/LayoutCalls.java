@@ -6,8 +6,8 @@ import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Layout;
 import io.ridgeline.runtime.call.BlockingCalls;
 import io.ridgeline.runtime.context.NodeContext;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -44,10 +44,7 @@ public final class LayoutCalls {
 
     private <R> R call(Function<LayoutService, R> call) {
         context.requireNotStopping();
-        LayoutService started = layouts;
-        if (started == null) {
-            throw new RefusedException(Refusal.starting());
-        }
+        LayoutService started = Require.started(layouts);
         try {
             return call.apply(started);
         } catch (StorageException e) {

@@ -2,13 +2,12 @@ package io.ridgeline.runtime.layout;
 
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.cluster.ClusterRecord;
+import io.ridgeline.runtime.cluster.PersistentNodeState;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
-import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.storage.EventStorage;
-import io.ridgeline.spi.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -29,14 +28,8 @@ public final class LayoutStore {
 
     /// {@return the saved layout; empty before the first change}
     public Optional<ClusterLayout> load() {
-        try {
-            return storage.read(LAYOUT).map(ClusterLayout::decode);
-        } catch (MalformedDataException e) {
-            throw new StorageException(
-                    StorageException.Kind.UNKNOWN_VERSION,
-                    e.getMessage() + ": start the release that wrote it",
-                    e);
-        }
+        return PersistentNodeState.read(
+                storage, LAYOUT, ClusterLayout::decode, ": start the release that wrote it");
     }
 
     /// Saves a layout durably.

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.memory;
 import io.netty.util.internal.PlatformDependent;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 
 /// Divides the memory of the process among its uses. No load can exhaust the memory, and no use can
 /// take the share of another. Requests that exceed a share are refused with `OVERLOADED`, or wait.
@@ -34,10 +35,6 @@ public final class MemoryBudget {
 
     /// {@return the share for a use}
     public MemoryShare share(MemoryUse use) {
-        MemoryShare share = shares.get(use);
-        if (share == null) {
-            throw new IllegalStateException("no share for " + use);
-        }
-        return share;
+        return Objects.requireNonNull(shares.get(use));
     }
 }

@@ -49,8 +49,7 @@ public final class ClockOffsets {
 
     /// Handles a request or an answer, without blocking.
     public void onMessage(NodeId from, ByteBuffer message) {
-        ByteReader in = new ByteReader(message);
-        in.skip(1);
+        ByteReader in = PeerMessageType.body(message);
         boolean isAnswer = in.flag();
         long askedAt = in.u64();
         if (!isAnswer) {

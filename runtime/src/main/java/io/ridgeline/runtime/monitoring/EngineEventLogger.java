@@ -95,25 +95,14 @@ final class EngineEventLogger {
             return "partition " + partitions.first();
         }
         List<String> ranges = new ArrayList<>();
-        PartitionId first = null;
-        PartitionId last = null;
-        for (PartitionId each : partitions) {
-            if (first == null || last == null || each.value() != last.value() + 1) {
-                if (first != null && last != null) {
-                    ranges.add(range(first, last));
-                }
-                first = each;
+        List<PartitionId> all = List.copyOf(partitions);
+        for (int first = 0, last = 0; last < all.size(); last++) {
+            if (last + 1 == all.size() || all.get(last + 1).value() != all.get(last).value() + 1) {
+                ranges.add(all.get(first) + (first == last ? "" : "-" + all.get(last)));
+                first = last + 1;
             }
-            last = each;
-        }
-        if (first != null && last != null) {
-            ranges.add(range(first, last));
         }
         return "%d partitions (%s)".formatted(partitions.size(), String.join(", ", ranges));
-    }
-
-    private static String range(PartitionId first, PartitionId last) {
-        return first.equals(last) ? first.toString() : first + "-" + last;
     }
 
     /// {@return the line for an event; null if it is useful only to developers}

@@ -18,6 +18,7 @@ import io.ridgeline.runtime.call.BlockingCalls;
 import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.runtime.subscribe.SubscriberProgress;
 import java.util.ArrayList;
@@ -77,10 +78,7 @@ public final class MonitoringCalls {
 
     /// {@return the oldest locks of the partitions that are coordinated here}
     public CompletableFuture<ListLocksResponse> locks(CallAccess viewer) {
-        RunningNode running = node.running();
-        if (running == null) {
-            throw new RefusedException(Refusal.starting());
-        }
+        RunningNode running = Require.started(node.running());
         return queries.run(() -> listLocks(running, viewer));
     }
 

@@ -11,8 +11,7 @@ import io.ridgeline.runtime.monitoring.MonitoredNode;
 import io.ridgeline.runtime.provider.ProviderException;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.runtime.refusal.Addresses;
-import io.ridgeline.runtime.refusal.Refusal;
-import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoopListener;
@@ -141,10 +140,7 @@ public final class Node {
     ///
     /// @throws RefusedException while the node starts or stops
     public UserCommands userCommands() {
-        RunningNode now = running;
-        if (now == null) {
-            throw new RefusedException(Refusal.starting());
-        }
+        RunningNode now = Require.started(running);
         context.requireNotStopping();
         List<NodeId> members = now.members().stream().map(Member::node).toList();
         return new UserCommands(

@@ -11,11 +11,14 @@ import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Direction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A hidden stream with the cluster's own state, which any node changes under an expected version
@@ -107,6 +110,9 @@ public record Register(NodeContext context, StreamKey key, String contentType, R
 
     /// Deletes the records before a version.
     public void trimBefore(long version) {
-        InternalAppend.trim(context, partition(), key, version - 1, unknown);
+        long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+        Transaction trim =
+                new Trim(key, version - 1, 0).toTransaction(UUID.randomUUID(), nowMicros);
+        InternalAppend.execute(context, partition(), trim, List.of(), unknown);
     }
 }

@@ -25,6 +25,7 @@ import io.ridgeline.runtime.command.CommandRefusals;
 import io.ridgeline.runtime.command.ShardCommands;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.event.Events;
@@ -211,10 +212,7 @@ public final class RepairCalls {
 
     private static String reason(String reason) {
         int length = reason.codePointCount(0, reason.length());
-        if (length > REASON_LENGTH_MAX) {
-            throw new RefusedException(
-                    Refusal.tooLarge("reason", "fixed", "characters", length, REASON_LENGTH_MAX));
-        }
+        Require.atMost("reason", "characters", length, REASON_LENGTH_MAX);
         return reason;
     }
 }

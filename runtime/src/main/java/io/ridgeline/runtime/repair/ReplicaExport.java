@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.repair;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.ExportReplicaResponse;
 import io.ridgeline.engine.query.HiddenEvents;
@@ -83,14 +82,12 @@ final class ReplicaExport {
                     next = transaction.lastSequence() + 1;
                 }
             }
-            return ExportReplicaResponse.parseFrom(out.toByteArray());
+            return out.toMessage().as(ExportReplicaResponse.parser());
         } catch (StorageException e) {
             throw refused(
                     partition,
                     "event %d cannot be read (%s); export another replica, or rejoin without an export"
                             .formatted(fromSequence, e.getMessage()));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException(e);
         }
     }
 

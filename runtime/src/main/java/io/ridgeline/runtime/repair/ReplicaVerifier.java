@@ -4,6 +4,7 @@ import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.VerifyReplicaRequest;
 import io.ridgeline.api.v1.VerifyReplicaResponse;
 import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.ShardLoop;
@@ -53,11 +54,7 @@ public final class ReplicaVerifier {
                     .setKnowsPurgedDigest(true)
                     .build();
         } catch (StorageException e) {
-            ErrorCode code =
-                    e.kind() == StorageException.Kind.DAMAGED
-                            ? ErrorCode.DAMAGED
-                            : ErrorCode.NOT_READY;
-            throw RefusedException.of(code, String.valueOf(e.getMessage()));
+            throw new RefusedException(Refusal.storageFailed(e));
         }
     }
 

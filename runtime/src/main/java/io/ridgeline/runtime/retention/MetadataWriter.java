@@ -248,11 +248,7 @@ final class MetadataWriter {
 
     private void requireRulePossible(RetentionLimits limits) {
         if (!stream.partitionKey().equals(stream.stream())) {
-            throw new RefusedException(
-                    AppendRefusals.of(
-                            new AppendResult.UpgradeRequired(
-                                    rules.partition().id(), Protocol.SAFE_DELETION),
-                            context.addresses()));
+            throw rules.upgradeRequired(Protocol.SAFE_DELETION);
         }
         RuleSet _ =
                 storedRules().requireRoomFor(storedRules().withMetadata(stream, limits), caller);

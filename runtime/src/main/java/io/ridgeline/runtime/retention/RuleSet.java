@@ -10,8 +10,8 @@ import io.ridgeline.engine.retention.Rule;
 import io.ridgeline.engine.retention.Rules;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.access.FairShare;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.spi.event.StreamKey;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,16 +38,8 @@ record RuleSet(List<RetentionRuleStatus> all) {
     /// @throws RefusedException if a rule is not valid
     static void requireValid(RetentionRule rule) {
         String prefix = rule.getPrefix();
-        if (rule.getPrefixBytes().size() > PREFIX_BYTES_MAX) {
-            throw new RefusedException(
-                    Refusal.tooLarge(
-                            "rule.prefix",
-                            "fixed",
-                            "bytes",
-                            rule.getPrefixBytes().size(),
-                            PREFIX_BYTES_MAX));
-        } else if (SystemNames.isReserved(prefix)
-                || prefix.chars().anyMatch(Character::isISOControl)) {
+        Require.atMost("rule.prefix", "bytes", rule.getPrefixBytes().size(), PREFIX_BYTES_MAX);
+        if (SystemNames.isReserved(prefix) || prefix.chars().anyMatch(Character::isISOControl)) {
             throw RefusedException.invalid(
                     "rule.prefix",
                     "begins with $ or has a control character, unlike any stream that a rule can cover");

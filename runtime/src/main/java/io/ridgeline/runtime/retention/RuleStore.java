@@ -81,6 +81,12 @@ final class RuleStore {
         return logVersion(snapshot) >= Protocol.SAFE_DELETION;
     }
 
+    /// {@return the error for a change that needs a later log version}
+    RefusedException upgradeRequired(int logVersion) {
+        AppendResult result = new AppendResult.UpgradeRequired(partition().id(), logVersion);
+        return new RefusedException(AppendRefusals.of(result, context.addresses()));
+    }
+
     private static int logVersion(ReadSnapshot snapshot) {
         return snapshot.of(KEY).partitions().getLast().published().logVersion();
     }
@@ -162,11 +168,7 @@ final class RuleStore {
     void create() {
         if (logVersion(new ReadSnapshot(reads)) < Protocol.COMMIT_TIMES) {
             // Nodes of earlier releases would show the record to readers.
-            throw new RefusedException(
-                    AppendRefusals.of(
-                            new AppendResult.UpgradeRequired(
-                                    partition().id(), Protocol.COMMIT_TIMES),
-                            context.addresses()));
+            throw upgradeRequired(Protocol.COMMIT_TIMES);
         }
         repeat(before -> before.nextVersion > 0 || append(settings, 0, before.rules, before.stamp));
     }

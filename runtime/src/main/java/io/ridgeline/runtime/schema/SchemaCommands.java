@@ -14,8 +14,8 @@ import io.ridgeline.api.v1.Schema;
 import io.ridgeline.api.v1.SetCompatibilityRequest;
 import io.ridgeline.api.v1.SetCompatibilityResponse;
 import io.ridgeline.engine.request.SystemNames;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.register.Register;
 import io.ridgeline.spi.schema.InvalidSchemaException;
 import io.ridgeline.spi.schema.ParsedSchema;
@@ -82,18 +82,21 @@ public record SchemaCommands(RegistryCache cache, RegistryStream stream, SchemaF
 
     private Schema schemaOf(RegisterSchemaRequest request) {
         requireName("type", request.getType());
-        require(!Prefixes.hasStar(request.getType()), "type", "must not end with *");
+        Require.valid(!Prefixes.hasStar(request.getType()), "type", "must not end with *");
         if (!request.getMessageName().isEmpty()) {
             requireName("message_name", request.getMessageName());
         }
         requireName("format", request.getFormat());
-        require(
+        Require.valid(
                 formats.ids().contains(request.getFormat()),
                 "format",
                 "is \"%s\", expected one of %s"
                         .formatted(request.getFormat(), String.join(", ", formats.ids())));
-        requireSize(
-                "definition", request.getDefinition().size(), SchemaFormat.DEFINITION_BYTES_MAX);
+        Require.atMost(
+                "definition",
+                "bytes",
+                request.getDefinition().size(),
+                SchemaFormat.DEFINITION_BYTES_MAX);
         return Schema.newBuilder()
                 .setType(request.getType())
                 .setFormat(request.getFormat())
@@ -249,7 +252,7 @@ public record SchemaCommands(RegistryCache cache, RegistryStream stream, SchemaF
         String types = request.getRule().getTypes();
         Compatibility compatibility = request.getRule().getCompatibility();
         requireName("rule.types", types);
-        require(
+        Require.valid(
                 compatibility != Compatibility.UNRECOGNIZED,
                 "rule.compatibility",
                 "is not known to this node");
@@ -343,32 +346,21 @@ public record SchemaCommands(RegistryCache cache, RegistryStream stream, SchemaF
     }
 
     private static void requireRoom(RegistryState state, ByteString data) {
-        requireSize("registry", state.bytesWith(data), REGISTRY_BYTES_MAX);
+        Require.atMost("registry", "bytes", state.bytesWith(data), REGISTRY_BYTES_MAX);
     }
 
     private static void requireName(String field, String name) {
-        require(!name.isEmpty(), field, "is empty");
-        requireSize(field, name.getBytes(StandardCharsets.UTF_8).length, NAME_BYTES_MAX);
-        require(
+        Require.valid(!name.isEmpty(), field, "is empty");
+        Require.atMost(
+                field, "bytes", name.getBytes(StandardCharsets.UTF_8).length, NAME_BYTES_MAX);
+        Require.valid(
                 name.chars().noneMatch(Character::isISOControl),
                 field,
                 "holds a control character");
-        require(
+        Require.valid(
                 !SystemNames.isReserved(name),
                 field,
                 "begins with $, which is reserved for the system");
-    }
-
-    private static void requireSize(String field, long bytes, long bytesMax) {
-        if (bytes > bytesMax) {
-            throw new RefusedException(Refusal.tooLarge(field, "fixed", "bytes", bytes, bytesMax));
-        }
-    }
-
-    private static void require(boolean holds, String field, String problem) {
-        if (!holds) {
-            throw RefusedException.invalid(field, problem);
-        }
     }
 
     private static RefusedException contended() {

@@ -30,8 +30,7 @@ public record TracedWrite(
 
     /// {@return the context in a message}
     public static TracedWrite decode(ByteBuffer message) {
-        ByteReader in = new ByteReader(message);
-        in.skip(1);
+        ByteReader in = PeerMessageType.body(message);
         return new TracedWrite(new PartitionId(in.u32()), in.string(), in.uuid(), in.string());
     }
 

@@ -6,8 +6,8 @@ import static io.ridgeline.api.v1.Query.Item.TYPES_FIELD_NUMBER;
 
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.wire.ProtoReader;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.Tag;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ public final class QueryParser {
             if (field != ITEMS_FIELD_NUMBER) {
                 throw unknown(field);
             }
-            requireWithinLimit(++items);
+            Require.atMost("query.items", "count", ++items, TERMS_MAX);
             int outer = in.enter();
             parsed.add(parseItem());
             in.leave(outer);
@@ -61,7 +61,7 @@ public final class QueryParser {
         List<String> types = new ArrayList<>();
         List<Tag> tags = new ArrayList<>();
         for (int field = in.field(); field != 0; field = in.field()) {
-            requireWithinLimit(++terms);
+            Require.atMost("query.items", "count", ++terms, TERMS_MAX);
             switch (field) {
                 case TYPES_FIELD_NUMBER -> types.add(names.name("query.items.types"));
                 case TAGS_FIELD_NUMBER ->
@@ -73,13 +73,6 @@ public final class QueryParser {
             throw RefusedException.invalid("query.items.types", "contains an empty type");
         }
         return new Query.Item(types, tags);
-    }
-
-    private static void requireWithinLimit(int count) {
-        if (count > TERMS_MAX) {
-            throw new RefusedException(
-                    Refusal.tooLarge("query.items", "fixed", "count", count, TERMS_MAX));
-        }
     }
 
     /// A query means something else without one of its fields.

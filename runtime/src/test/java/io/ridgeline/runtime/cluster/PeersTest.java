@@ -66,7 +66,12 @@ class PeersTest {
             FoundingFacts founding,
             @Nullable ClusterRecord record) {
         return new Hello(
-                new Incarnation(new NodeId(node), 7), node + ":8080", versions, founding, record);
+                new Incarnation(new NodeId(node), 7),
+                node + ":8080",
+                versions,
+                founding,
+                record,
+                null);
     }
 
     private Optional<ClusterRecord> sentRecord(String node) {
@@ -94,7 +99,7 @@ class PeersTest {
             Incarnation ahead = new Incarnation(self, 9_000);
             Incarnation behind = new Incarnation(self, 5_000);
             for (Incarnation run : List.of(ahead, behind)) {
-                second.onHello(self, new Hello(run, "", ProtocolVersions.FIRST, THREE, null));
+                second.onHello(self, new Hello(run, "", ProtocolVersions.FIRST, THREE, null, null));
             }
             second.onConnected(self);
 

@@ -20,6 +20,7 @@ import io.ridgeline.kurrentdb.event.ExpectedRevision;
 import io.ridgeline.kurrentdb.event.StreamName;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,10 +53,8 @@ public final class AppendSessionCall {
 
     private static Write toWrite(AppendRequest request, List<Write> earlier, EventBudget budget) {
         StreamName stream = new StreamName(request.getStream());
-        if (earlier.size() == STREAMS_MAX) {
-            throw new RefusedException(
-                    Refusal.tooLarge("streams", "fixed", "count", STREAMS_MAX + 1L, STREAMS_MAX));
-        } else if (stream.isMetadata()) {
+        Require.atMost("streams", "count", earlier.size() + 1L, STREAMS_MAX);
+        if (stream.isMetadata()) {
             throw RefusedException.invalid(
                     "stream", "set the metadata of a stream in a call of its own");
         } else if (request.getRecordsCount() == 0) {

@@ -4,8 +4,8 @@ import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.runtime.call.RequestLimiter;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.memory.MemoryShare;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 
 /// Limits the events of an append while they arrive, and holds their memory until it is closed.
 final class EventBudget implements AutoCloseable {
@@ -33,25 +33,14 @@ final class EventBudget implements AutoCloseable {
         NewEvent event = builder.build();
         events++;
         bytes += event.getSerializedSize();
-        if (events > limits.transactionEvents()) {
-            throw new RefusedException(
-                    Refusal.tooLarge(
-                            "events",
-                            "ridgeline.limits.transaction-events",
-                            "count",
-                            events,
-                            limits.transactionEvents()));
-        }
+        Require.atMost(
+                "events",
+                "ridgeline.limits.transaction-events",
+                "count",
+                events,
+                limits.transactionEvents());
         long bytesMax = limits.transactionBytes().asLongValue();
-        if (bytes > bytesMax) {
-            throw new RefusedException(
-                    Refusal.tooLarge(
-                            "events",
-                            "ridgeline.limits.transaction-bytes",
-                            "bytes",
-                            bytes,
-                            bytesMax));
-        }
+        Require.atMost("events", "ridgeline.limits.transaction-bytes", "bytes", bytes, bytesMax);
         long more = (long) event.getSerializedSize() + EVENT_OVERHEAD_BYTES;
         memory.take(more);
         takenBytes += more;

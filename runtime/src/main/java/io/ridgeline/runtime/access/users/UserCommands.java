@@ -1,7 +1,5 @@
 package io.ridgeline.runtime.access.users;
 
-import static java.util.Objects.requireNonNull;
-
 import io.ridgeline.api.v1.AddUserRequest;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.ListUsersRequest;
@@ -13,9 +11,10 @@ import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.Account;
 import io.ridgeline.runtime.access.Role;
+import io.ridgeline.runtime.access.User;
 import io.ridgeline.runtime.access.users.ManagedUsers.Change;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.spi.NodeId;
 import java.time.Duration;
 import java.util.Collection;
@@ -64,25 +63,23 @@ public final class UserCommands {
     public ListUsersResponse list(ListUsersRequest request) {
         learn();
         ListUsersResponse.Builder response = ListUsersResponse.newBuilder();
-        SortedMap<String, Account> accounts = accounts();
-        accounts.forEach((name, account) ->
-                response.addUsersBuilder()
-                        .setName(name)
-                        .addAllRoles(
-                                account.user().roles().stream()
-                                        .sorted()
-                                        .map(Role::toString)
-                                        .toList())
-                        .addAllStreams(account.user().streamPrefixes())
-                        .setCertificate(account.get(Account.CERTIFICATE))
-                        .setSubject(account.get(Account.SUBJECT))
-                        .setFromFile(replica.users().get(name) == null));
-        for (UserInfo user : response.getUsersList()) {
-            if (request.getWithDefinitions() && !user.getFromFile()) {
+        for (Account account : accounts().values()) {
+            User user = account.user();
+            UserInfo info =
+                    UserInfo.newBuilder()
+                            .setName(user.name())
+                            .addAllRoles(
+                                    user.roles().stream().sorted().map(Role::toString).toList())
+                            .addAllStreams(user.streamPrefixes())
+                            .setCertificate(account.get(Account.CERTIFICATE))
+                            .setSubject(account.get(Account.SUBJECT))
+                            .setFromFile(replica.users().get(user.name()) == null)
+                            .build();
+            response.addUsers(info);
+            if (request.getWithDefinitions() && !info.getFromFile()) {
                 response.addDefinitionsBuilder()
-                        .setUser(user)
-                        .setTokenHash(
-                                requireNonNull(accounts.get(user.getName())).get(Account.TOKEN));
+                        .setUser(info)
+                        .setTokenHash(account.get(Account.TOKEN));
             }
         }
         return response.build();
@@ -255,10 +252,7 @@ public final class UserCommands {
             throw RefusedException.invalid("user", "needs a token, a certificate or a subject");
         }
         int bytes = replica.users().merge(ManagedUsers.of(name, change)).encode().remaining();
-        if (bytes > BYTES_MAX) {
-            throw new RefusedException(
-                    Refusal.tooLarge("user", "for all users", "bytes", bytes, BYTES_MAX));
-        }
+        Require.atMost("user", "for all users", "bytes", bytes, BYTES_MAX);
         return commit(name, change);
     }
 

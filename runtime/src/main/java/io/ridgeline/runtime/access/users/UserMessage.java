@@ -46,8 +46,7 @@ record UserMessage(
     }
 
     static UserMessage decode(ByteBuffer message) {
-        ByteReader in = new ByteReader(message);
-        in.skip(1);
+        ByteReader in = PeerMessageType.body(message);
         return new UserMessage(
                 in.u64(),
                 in.u64(),

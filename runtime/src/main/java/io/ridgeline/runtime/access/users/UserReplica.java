@@ -4,11 +4,11 @@ import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.Account;
 import io.ridgeline.runtime.access.users.UserMessage.Content;
 import io.ridgeline.runtime.cluster.PeerMessageType;
+import io.ridgeline.runtime.cluster.PersistentNodeState;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.context.PeerMessages;
 import io.ridgeline.runtime.thread.TimerThread;
 import io.ridgeline.spi.NodeId;
-import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.storage.StorageException;
 import java.nio.ByteBuffer;
@@ -88,14 +88,10 @@ public final class UserReplica implements AutoCloseable {
     /// @throws StorageException if they cannot be read
     public void load(EventStorage opened) {
         storage = opened;
-        try {
-            saved = opened.read(NAME).map(ManagedUsers::decode).orElse(ManagedUsers.NONE);
-        } catch (MalformedDataException e) {
-            throw new StorageException(
-                    StorageException.Kind.UNKNOWN_VERSION,
-                    e.getMessage() + ": start the release that wrote them",
-                    e);
-        }
+        String advice = ": start the release that wrote them";
+        saved =
+                PersistentNodeState.read(opened, NAME, ManagedUsers::decode, advice)
+                        .orElse(ManagedUsers.NONE);
         users = saved;
         access.setManagedAccounts(users.accounts());
     }

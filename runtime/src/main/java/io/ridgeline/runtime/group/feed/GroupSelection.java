@@ -11,8 +11,8 @@ import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.access.StreamPrefixes;
 import io.ridgeline.runtime.read.cursor.EventFilter;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.wire.QueryParser;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.event.Events;
@@ -45,15 +45,8 @@ public final class GroupSelection {
     ///
     /// @throws RefusedException if it is invalid
     public static GroupSelection of(GroupDefinition given) {
-        if (given.getSerializedSize() > DEFINITION_BYTES_MAX) {
-            throw new RefusedException(
-                    Refusal.tooLarge(
-                            "definition",
-                            "fixed",
-                            "bytes",
-                            given.getSerializedSize(),
-                            DEFINITION_BYTES_MAX));
-        } else if (given.getMode() == GroupMode.UNRECOGNIZED) {
+        Require.atMost("definition", "bytes", given.getSerializedSize(), DEFINITION_BYTES_MAX);
+        if (given.getMode() == GroupMode.UNRECOGNIZED) {
             throw RefusedException.invalid(
                     "definition.mode", "this server does not know mode " + given.getModeValue());
         } else if (SystemNames.isReserved(given.getStream())

@@ -57,14 +57,10 @@ public final class GroupRefusals {
     }
 
     static RefusedException exists(String group) {
-        return new RefusedException(
-                of(
-                                ErrorCode.COMMAND_REFUSED,
-                                group,
-                                "group %s exists; use another name, or delete it first"
-                                        .formatted(group))
-                        .refusal()
-                        .with("exists", true));
+        return RefusedException.of(
+                ErrorCode.COMMAND_REFUSED,
+                "group %s exists; use another name, or delete it first".formatted(group),
+                Map.of("group", group, "exists", "true"));
     }
 
     static RefusedException tooManyGroups(String group) {
@@ -109,18 +105,13 @@ public final class GroupRefusals {
                         .formatted(group.name()));
     }
 
-    static RefusedException parked(Group group, ParkedStream stream) {
-        return new RefusedException(
-                of(
-                                ErrorCode.GROUP_BLOCKED,
-                                group.name(),
-                                "group %1$s has parked stream %2$s at version %3$d; see 'ridgeline group parked %1$s'"
-                                        .formatted(
-                                                group.name(),
-                                                stream.stream().stream(),
-                                                stream.version()))
-                        .refusal()
-                        .with("stream", stream.stream().stream()));
+    static RefusedException parked(Group group, ParkedStream parked) {
+        String stream = parked.stream().stream();
+        return RefusedException.of(
+                ErrorCode.GROUP_BLOCKED,
+                "group %1$s has parked stream %2$s at version %3$d; see 'ridgeline group parked %1$s'"
+                        .formatted(group.name(), stream, parked.version()),
+                Map.of("group", group.name(), "stream", stream));
     }
 
     static RefusedException of(ErrorCode code, String group, String message) {

@@ -15,10 +15,8 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.thread.Threads;
 import io.ridgeline.runtime.thread.TimerThread;
 import io.ridgeline.spi.NodeId;
-import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.transport.Lane;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -73,20 +71,16 @@ public final class LeaderLink {
         context.peerMessages()
                 .register(
                         PeerMessageType.GROUP_REPORT,
-                        (from, message) -> leader.onReport(from, GroupCodec.report(body(message))));
+                        (from, message) ->
+                                leader.onReport(
+                                        from, GroupCodec.report(PeerMessageType.body(message))));
         context.peerMessages()
                 .register(
                         PeerMessageType.GROUP_DIRECTIVE,
                         (from, message) -> {
                             heard = new Heard(from, System.nanoTime());
-                            members.accept(GroupCodec.directive(body(message)));
+                            members.accept(GroupCodec.directive(PeerMessageType.body(message)));
                         });
-    }
-
-    private static ByteReader body(ByteBuffer message) {
-        ByteReader in = new ByteReader(message);
-        in.skip(1);
-        return in;
     }
 
     /// {@return the leader on this node}

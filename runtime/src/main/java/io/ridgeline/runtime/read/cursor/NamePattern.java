@@ -3,8 +3,8 @@ package io.ridgeline.runtime.read.cursor;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import java.util.function.Predicate;
 
 /// The regular expression of a filter. RE2 matches in linear time, so no pattern can hold up a
@@ -42,10 +42,7 @@ final class NamePattern {
     /// @param field the request field, for the error message
     /// @throws RefusedException if the pattern is not valid, or too large
     static Predicate<String> compile(String field, String source) {
-        if (source.length() > LENGTH_MAX) {
-            throw new RefusedException(
-                    Refusal.tooLarge(field, "fixed", "characters", source.length(), LENGTH_MAX));
-        }
+        Require.atMost(field, "characters", source.length(), LENGTH_MAX);
         if (expansion(source) > EXPANSION_MAX) {
             throw tooLarge(field);
         }

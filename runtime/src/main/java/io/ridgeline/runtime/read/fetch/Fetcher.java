@@ -99,11 +99,7 @@ public final class Fetcher implements LocalPartitions.Replicas {
         context.peerMessages()
                 .register(
                         PeerMessageType.VIEWS,
-                        (from, message) -> {
-                            ByteReader in = new ByteReader(message);
-                            in.skip(1);
-                            takeStates(from, in, false);
-                        });
+                        (from, message) -> takeStates(from, PeerMessageType.body(message), false));
         context.threads().timer("fetch").repeat(RENEW_AFTER, RENEW_AFTER, this::renew);
     }
 
