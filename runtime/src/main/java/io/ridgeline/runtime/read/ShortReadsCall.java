@@ -13,6 +13,7 @@ import io.ridgeline.runtime.call.UnreadResponse;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import java.util.ArrayDeque;
@@ -131,23 +132,15 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
     }
 
     private static List<ShortRead> parse(byte[] message) {
-        if (message.length > REQUEST_BYTES_MAX) {
-            throw new RefusedException(
-                    Refusal.tooLarge(
-                            "message", "fixed", "bytes", message.length, REQUEST_BYTES_MAX));
-        }
+        Require.atMost("message", "bytes", message.length, REQUEST_BYTES_MAX);
         List<ShortRead> reads;
         try {
             reads = ShortReadsRequest.parseFrom(message).getReadsList();
         } catch (InvalidProtocolBufferException e) {
             throw RefusedException.invalid("message", "cannot be parsed: " + e.getMessage());
         }
-        if (reads.isEmpty()) {
-            throw RefusedException.invalid("reads", "is empty");
-        } else if (reads.size() > READS_MAX) {
-            throw new RefusedException(
-                    Refusal.tooLarge("reads", "fixed", "count", reads.size(), READS_MAX));
-        }
+        Require.valid(!reads.isEmpty(), "reads", "is empty");
+        Require.atMost("reads", "count", reads.size(), READS_MAX);
         return reads;
     }
 

@@ -55,7 +55,13 @@ final class Writer {
                             .setAppend(write.toRequest())
                             .setChangesOnly(true)
                             .build();
-            return run(List.of(write), () -> List.of(attempt(each -> each.setMetadata(request))));
+            return run(
+                    List.of(write),
+                    () ->
+                            List.of(
+                                    store.<AppendResponse>attempt(
+                                            each -> each.setMetadata(request),
+                                            retries.deadline())));
         }
         return submit(write, write.toRequest().build());
     }

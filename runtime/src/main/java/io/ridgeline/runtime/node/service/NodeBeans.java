@@ -19,8 +19,7 @@ import io.ridgeline.runtime.monitoring.NodeMonitor;
 import io.ridgeline.runtime.monitoring.SecurityChecks;
 import io.ridgeline.runtime.node.Features;
 import io.ridgeline.runtime.node.Node;
-import io.ridgeline.runtime.refusal.Refusal;
-import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.retention.RetentionService;
 import io.ridgeline.runtime.store.Commands;
 import io.ridgeline.runtime.store.Stores;
@@ -29,7 +28,6 @@ import io.smallrye.config.SmallRyeConfig;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
-import java.util.Optional;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jboss.logging.Logger;
 
@@ -153,10 +151,7 @@ final class NodeBeans {
                 node.features().appends(),
                 node.configuration().values().retention(),
                 node.features().groups(),
-                () ->
-                        Optional.ofNullable(node.running())
-                                .orElseThrow(() -> new RefusedException(Refusal.starting()))
-                                .storage());
+                () -> Require.started(node.running()).storage());
     }
 
     @Produces
