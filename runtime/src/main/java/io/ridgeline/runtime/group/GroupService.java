@@ -92,7 +92,6 @@ public final class GroupService {
     private final Semaphore requests = new Semaphore(REQUESTS_MAX);
 
     /// @param memory for the events of all members
-
     /// @param history the time for which old checkpoints are kept
     public GroupService(
             NodeContext context, ReadService reads, MemoryShare memory, Duration history) {

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kurrent.dbclient.proto.shared.Shared;
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.NewEvent;
-import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.StoredEvent;
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Transaction;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -63,15 +66,17 @@ class EventsTest {
 
     @Test
     void aStoredEventHasItsOrdinalAsPositionAndItsTimeInTicks() {
-        RecordedEvent stored =
-                RecordedEvent.newBuilder()
-                        .setId(Ids.encode(ID))
-                        .setStream("order-1")
-                        .setType("Placed")
-                        .setVersion(3)
-                        .setOrdinal(99)
-                        .setCreatedMicros(5)
-                        .build();
+        ByteBuffer none = ByteBuffer.allocate(0);
+        Transaction transaction =
+                Transaction.of(
+                        "order-1",
+                        List.of(
+                                new io.ridgeline.spi.event.NewEvent(
+                                        ID, "order-1", "Placed", "", 5, 0, List.of(), none, none)));
+        transaction.assign(7, new long[] {3});
+        StoredEvent stored =
+                new StoredEvent(
+                        new PartitionId(2), 0, transaction, transaction.firstEvent(), false);
 
         var event = Events.toResponse(stored, true).getEvent().getEvent();
 
@@ -81,7 +86,7 @@ class EventsTest {
                                 event.getStreamRevision(),
                                 event.getCommitPosition(),
                                 event.getPreparePosition()))
-                .containsExactly(3L, 99L, 99L);
+                .containsExactly(3L, stored.ordinal(), stored.ordinal());
         assertThat(event.getMetadataMap())
                 .isEqualTo(
                         Map.of(

@@ -16,6 +16,7 @@ import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.Positions;
+import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
@@ -159,6 +160,11 @@ class MergeStartTest {
                     @Override
                     public PartitionCursor cursor() {
                         return PartitionCursor.after(partition, null, -1);
+                    }
+
+                    @Override
+                    public ReadIndex.UpTo end() {
+                        return ReadIndex.UpTo.of(partition.published());
                     }
 
                     @Override
