@@ -204,7 +204,7 @@ public sealed class Partition {
         return lastDeletion;
     }
 
-    /// {@return the reader of the local log} It answers from whatever the storage has, so features
+    /// {@return the reader of the local log} It answers from the entries that it has, so features
     /// use `ConfirmedLog` instead.
     ///
     /// @throws StorageException of kind `REMOVED` if the partition is not [local][#isLocal], which
