@@ -1,0 +1,5 @@
+/// Erasure and retention.
+@NullMarked
+package io.ridgeline.it.deletion;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,91 @@
+package io.ridgeline.it.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ridgeline.it.process.CodeBlock;
+import io.ridgeline.it.process.Command;
+import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.TestEnvironment;
+import io.ridgeline.spi.tck.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/// Runs the first commands of the README, and the tour, exactly as they are written, each in a
+/// separate directory of the project.
+class ReadmeTourIT {
+    /// Three nodes with three ports each, ten apart.
+    private static final int CLUSTER_PORTS = 23;
+
+    @Test
+    void theFirstCommandsOfTheReadmeWorkAsWritten() throws IOException {
+        Path folder = folderWithScript("readme");
+        int port = FreePorts.tcp();
+        String server = "localhost:" + port;
+        int httpPort = FreePorts.tcp();
+        Command start =
+                readme(folder, "start", httpPort)
+                        .with("RIDGELINE_PORT", Integer.toString(port))
+                        .with("RIDGELINE_MANAGEMENT_PORT", Integer.toString(httpPort));
+
+        try (Command.Running node = start.start()) {
+            Awaitility.await("a ready node")
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> node.out().contains("is ready") || !node.process().isAlive());
+            Outcome outcome =
+                    readme(folder, "append-and-read", httpPort)
+                            .with("RIDGELINE_SERVER", server)
+                            .run();
+            assertThat(outcome.exit()).as("%s%n%s", outcome, node.err()).isZero();
+            assertThat(outcome.out())
+                    .contains(
+                            "\"lastVersion\":0",
+                            "\"data\":{\"total\": 12}",
+                            "order-1 @0  OrderPlaced");
+        }
+    }
+
+    @Test
+    void theTourWorksAsWritten() throws IOException {
+        Path folder = folderWithScript("tour");
+        Files.createSymbolicLink(
+                folder.resolve("examples"), TestEnvironment.root().resolve("examples"));
+        int port = FreePorts.tcp();
+        Outcome outcome =
+                Command.of(
+                                folder,
+                                TestEnvironment.root().resolve("integration-tests/tour").toString(),
+                                TestEnvironment.root().resolve("docs/tour.md").toString())
+                        .with("RIDGELINE_PORT", Integer.toString(port))
+                        .with("RIDGELINE_MANAGEMENT_PORT", Integer.toString(FreePorts.tcp()))
+                        .with("RIDGELINE_SERVER", "localhost:" + port)
+                        .with("TOUR_BASE_PORT", Integer.toString(FreePorts.tcp(CLUSTER_PORTS)))
+                        .run(Duration.ofMinutes(5));
+        System.out.println(outcome.out());
+        assertThat(outcome.exit()).as("%s", outcome.err()).isZero();
+        assertThat(outcome.out()).endsWith("tour: done\n");
+    }
+
+    private static Command readme(Path folder, String block, int httpPort) {
+        String commands = CodeBlock.of(TestEnvironment.root().resolve("README.md"), "sh " + block);
+        return Command.of(
+                folder,
+                "bash",
+                "-e",
+                "-c",
+                commands.replace("localhost:9000", "localhost:" + httpPort));
+    }
+
+    private static Path folderWithScript(String name) throws IOException {
+        Path folder = TestEnvironment.folder(ReadmeTourIT.class, name);
+        Path script =
+                Files.writeString(
+                        folder.resolve("ridgeline"),
+                        "#!/bin/sh\nexec '" + TestEnvironment.script() + "' \"$@\"\n");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        return folder;
+    }
+}

@@ -1,0 +1,5 @@
+/// Consumer groups.
+@NullMarked
+package io.ridgeline.it.groups;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,297 @@
+package io.ridgeline.it.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.ridgeline.api.v1.AppendRequest;
+import io.ridgeline.api.v1.AppendResponse;
+import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.api.v1.Filter;
+import io.ridgeline.api.v1.NewEvent;
+import io.ridgeline.api.v1.ReadResponse;
+import io.ridgeline.api.v1.ReadStreamRequest;
+import io.ridgeline.api.v1.SubscribeFrame;
+import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.it.events.GrpcError;
+import io.ridgeline.it.events.Requests;
+import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.TestEnvironment;
+import io.ridgeline.it.wire.RawHttp2Connection;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// A node with the default heap survives any number of clients, whatever they do, and continues to
+/// serve the others.
+@Tag("ci")
+class MemoryIT {
+    private static final String APPEND = "ridgeline.v1.EventStore/Append";
+    private static final int MEGABYTE = 1_000_000;
+    private static final int LARGE_EVENTS = 20;
+
+    private static Node node;
+
+    @BeforeAll
+    static void start() {
+        node = Node.on(TestEnvironment.folder(MemoryIT.class, "node").resolve("data")).start();
+    }
+
+    @AfterAll
+    static void stop() {
+        assertThat(node.terminate().exit()).isZero();
+    }
+
+    @AfterEach
+    void theNodeServesOn() {
+        appendSmall(30);
+        assertThat(node.log()).doesNotContain("OutOfMemoryError", "Cannot reserve");
+    }
+
+    private static void appendSmall(int seconds) {
+        node.events()
+                .withDeadlineAfter(seconds, TimeUnit.SECONDS)
+                .append(Requests.append(Requests.event("small", "Happened", "{}")));
+    }
+
+    private static NewEvent event(String stream, int bytes) {
+        return Requests.event(stream, "Large", "").toBuilder()
+                .setData(ByteString.copyFrom(new byte[bytes]))
+                .build();
+    }
+
+    /// Without a limit, a hundred of these requests would take 400 MB.
+    @Test
+    void unfinishedRequestsKeepNoOtherClientOut() throws Exception {
+        byte[] begun = RawHttp2Connection.message(0, 4_100_000, new byte[4_099_000]);
+        AtomicBoolean done = new AtomicBoolean();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int i = 0; i < 100; i++) {
+                Future<?> _ =
+                        threads.submit(() -> {
+                            while (!done.get()) {
+                                try (RawHttp2Connection connection =
+                                        new RawHttp2Connection(node.port())) {
+                                    connection.preface().call(1, APPEND);
+                                    if (connection.upload(1, begun)) {
+                                        connection.closedWithin(1_000);
+                                    }
+                                } catch (IOException e) {
+                                    // The node may also close the connection. In this case the call
+                                    // is repeated.
+                                }
+                            }
+                        });
+            }
+            for (int i = 0; i < 100; i++) {
+                appendSmall(5);
+            }
+            done.set(true);
+        }
+    }
+
+    @Test
+    void simultaneousLargeTransactionsAreStoredOrRefusedAsOverloaded() {
+        List<ManagedChannel> channels = new ArrayList<>();
+        List<CompletableFuture<AppendResponse>> answers = new ArrayList<>();
+        for (int i = 0; i < 60; i++) {
+            String stream = "burst-" + i;
+            AppendRequest.Builder request = AppendRequest.newBuilder();
+            for (int event = 0; event < 4; event++) {
+                request.addEvents(event(stream, MEGABYTE));
+            }
+            ManagedChannel channel = node.newChannel();
+            channels.add(channel);
+            CompletableFuture<AppendResponse> answer = new CompletableFuture<>();
+            answers.add(answer);
+            EventStoreGrpc.newStub(channel).append(request.build(), completing(answer));
+        }
+        int stored = 0;
+        for (CompletableFuture<AppendResponse> answer : answers) {
+            GrpcError failure =
+                    answer.handle((_, thrown) -> thrown == null ? null : GrpcError.of(thrown))
+                            .join();
+            if (failure == null) {
+                stored++;
+            } else {
+                assertThat(failure.code()).as("%s", failure).isEqualTo("OVERLOADED");
+                assertThat(failure.metadata()).containsKey("retry_after_millis");
+            }
+        }
+        channels.forEach(ManagedChannel::shutdownNow);
+        assertThat(stored).isPositive();
+    }
+
+    private static StreamObserver<AppendResponse> completing(
+            CompletableFuture<AppendResponse> answer) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(AppendResponse response) {
+                answer.complete(response);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                answer.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {}
+        };
+    }
+
+    @Test
+    void aRequestBeyondTheLimitIsRefusedWithTheReason() {
+        GrpcError failure =
+                GrpcError.by(
+                        () -> node.events().append(Requests.append(event("s", 5 * 1_048_576))));
+
+        assertThat(failure.status()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+        assertThat(failure.code()).isEqualTo("TOO_LARGE");
+    }
+
+    /// Without a limit, the unread answers would take 540 MB.
+    @Test
+    void pausedReadersKeepNoOtherClientOut() throws IOException {
+        for (int i = 0; i < LARGE_EVENTS; i++) {
+            node.events().append(Requests.append(event("large", 9 * MEGABYTE / 10)));
+        }
+        byte[] subscription =
+                SubscribeRequest.newBuilder()
+                        .setStream(SubscribeRequest.StreamSource.newBuilder().setStream("large"))
+                        .build()
+                        .toByteArray();
+        List<RawHttp2Connection> readers = new ArrayList<>();
+        try {
+            for (int i = 0; i < 600; i++) {
+                RawHttp2Connection reader = new RawHttp2Connection(node.port()).preface();
+                readers.add(reader);
+                reader.call(1, "ridgeline.v1.EventStore/Subscribe");
+                reader.send(
+                        RawHttp2Connection.frame(
+                                RawHttp2Connection.DATA,
+                                RawHttp2Connection.END_STREAM,
+                                1,
+                                RawHttp2Connection.message(0, subscription.length, subscription)));
+            }
+            for (int i = 0; i < 3; i++) {
+                assertThat(readLarge()).isEqualTo(LARGE_EVENTS);
+                node.events()
+                        .withDeadlineAfter(30, TimeUnit.SECONDS)
+                        .append(Requests.append(event("large-" + i, 9 * MEGABYTE / 10)));
+            }
+            assertThat(node.metric("ridgeline_memory_used_bytes", "use=\"responses\""))
+                    .isLessThan(
+                            1.2 * node.metric("ridgeline_memory_limit_bytes", "use=\"responses\""));
+        } finally {
+            for (RawHttp2Connection reader : readers) {
+                reader.close();
+            }
+        }
+    }
+
+    /// Without a limit, each of these sets of subscriptions would take more than the heap.
+    @ParameterizedTest
+    @MethodSource("expensiveFilters")
+    void idleSubscriptionsAreRefusedBeforeTheyFillTheHeap(Filter filter) throws Exception {
+        SubscribeRequest request =
+                SubscribeRequest.newBuilder()
+                        .setAll(
+                                SubscribeRequest.AllSource.newBuilder()
+                                        .setEnd(SubscribeRequest.End.getDefaultInstance()))
+                        .setFilter(filter)
+                        .build();
+        ManagedChannel channel = node.newChannel();
+        try {
+            assertThatThrownBy(
+                            () -> {
+                                for (int i = 0; i < 20_000; i++) {
+                                    Iterator<SubscribeFrame> frames =
+                                            EventStoreGrpc.newBlockingStub(channel)
+                                                    .subscribe(request);
+                                    SubscribeFrame _ = frames.next();
+                                }
+                            })
+                    .hasMessageContainingAll("RESOURCE_EXHAUSTED", "RIDGELINE_HEAP");
+            appendSmall(30);
+            assertThat(
+                            node.events()
+                                    .readStream(
+                                            ReadStreamRequest.newBuilder()
+                                                    .setStream("small")
+                                                    .build())
+                                    .hasNext())
+                    .isTrue();
+        } finally {
+            channel.shutdownNow();
+        }
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() ->
+                        node.metric("ridgeline_memory_used_bytes", "use=\"subscriptions\"") == 0);
+    }
+
+    private static Stream<Named<Filter>> expensiveFilters() {
+        return Stream.of(
+                Named.of("a merge", Filter.newBuilder().addTypes("None").build()),
+                Named.of(
+                        "patterns",
+                        Filter.newBuilder()
+                                .addTypes("None")
+                                .setStreamPattern("\\pL".repeat(340))
+                                .setTypePattern("\\pL".repeat(340))
+                                .build()),
+                Named.of(
+                        "many types",
+                        Filter.newBuilder()
+                                .addAllTypes(
+                                        IntStream.range(0, 100_000).mapToObj(i -> "T" + i).toList())
+                                .build()));
+    }
+
+    /// Continues after interruptions, as any client does.
+    private static long readLarge() {
+        long next = 0;
+        for (int attempt = 0; attempt < 20 && next < LARGE_EVENTS; attempt++) {
+            try {
+                Iterator<ReadResponse> responses =
+                        node.events()
+                                .withDeadlineAfter(60, TimeUnit.SECONDS)
+                                .readStream(
+                                        ReadStreamRequest.newBuilder()
+                                                .setStream("large")
+                                                .setFromVersion(next)
+                                                .build());
+                while (responses.hasNext()) {
+                    next += responses.next().getEventsCount();
+                }
+            } catch (StatusRuntimeException e) {
+                assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.CANCELLED);
+            }
+        }
+        return next;
+    }
+}
