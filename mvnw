@@ -36,6 +36,21 @@ if ! command -v mvn > /dev/null; then
   exit 1
 fi
 
+# Saves seconds in each compilation; see the source. The build works without it, too.
+share_processor_loader() {
+  local name=SharedProcessorLoader classes=$here/.mvn/target next
+  # Maven splits its options at spaces, and a class path is split at colons.
+  case $classes in *[[:space:]:]*) return ;; esac
+  [ -e "$here/.mvn/$name.java" ] && [ -w "$here/.mvn" ] || return
+  if ! [ "$classes/$name.class" -nt "$here/.mvn/$name.java" ]; then
+    mkdir -p "$classes" && next=$(mktemp -d "$classes/next.XXXXXX") || return
+    "$jdk/bin/javac" --release 25 -d "$next" "$here/.mvn/$name.java" && mv "$next/$name.class" "$classes"
+    rm -r "$next"
+  fi
+  export MAVEN_OPTS="${MAVEN_OPTS:-} -Xbootclasspath/a:$classes"
+}
+share_processor_loader || true
+
 export JAVA_HOME=$jdk
 # A native executable keeps the file-name encoding of the locale that it was built in.
 exec env LC_ALL=C.UTF-8 mvn -f "$here/pom.xml" "$@"

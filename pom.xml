@@ -412,7 +412,10 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>${compiler-plugin.version}</version>
           <configuration>
+            <!-- With the other API, the loader's option would not reach javac's file manager. -->
+            <forceLegacyJavacApi>true</forceLegacyJavacApi>
             <compilerArgs>
+              <arg>-XDprocloader=SharedProcessorLoader</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
