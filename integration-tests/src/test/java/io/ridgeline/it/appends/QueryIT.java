@@ -447,7 +447,7 @@ class QueryIT {
                     .containsExactly(true, true, false);
             assertThat(live.done()).isNotDone();
         }
-        Cli cli = new Cli(folder, cluster.node(node).port());
+        Cli cli = Cli.inThisJvm(folder, cluster.node(node).port());
         assertThat(cli.json("trim", "b", "--partition-key", key, "--tombstone", "--yes"))
                 .hasToString("{\"deleted\":1,\"firstVersion\":1}");
         assertThat(
@@ -477,7 +477,7 @@ class QueryIT {
     @Test
     void aStreamContinuesAfterAllItsEventsWereTrimmed() {
         appendMany("a", 3).send();
-        Cli cli = new Cli(folder, cluster.node(2).port());
+        Cli cli = Cli.inThisJvm(folder, cluster.node(2).port());
         assertThat(cli.error(2, "trim", "a", "--partition-key", key, "--keep-last", "0").toString())
                 .contains("--yes to delete 3 of the 3 events");
         assertThat(
@@ -538,11 +538,12 @@ class QueryIT {
                                 .hasSize(3)
                                 .allMatch(replica -> replica.state() == State.INTACT));
 
-        new Cli(folder, cluster.node(2).port())
-                .json("backup", "create", "backup", "--timeout", "60s");
+        Cli.inThisJvm(folder, cluster.node(2).port())
+                .json("backup", "create", path("backup"), "--timeout", "60s");
         try (LocalCluster restored = cluster("restored", 1).start();
                 RidgelineClient reader = connect(restored.addresses())) {
-            new Cli(folder, restored.node(1).port()).json("restore", "backup", "--timeout", "60s");
+            Cli.inThisJvm(folder, restored.node(1).port())
+                    .json("restore", path("backup"), "--timeout", "60s");
             assertThat(names(reader.read(Source.all()))).containsExactly("a12");
             assertThat(reader.range("a", key)).isEqualTo(new StreamRange(12, 12));
             assertRefused(
@@ -571,5 +572,9 @@ class QueryIT {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private String path(String name) {
+        return folder.resolve(name).toString();
     }
 }

@@ -224,7 +224,10 @@ class TransactionIT {
                                                                 .build()))
                                 .code())
                 .isEqualTo("LOCKED");
-        assertThat(new Cli(folder, cluster.node(prepares).port()).run("transaction", "list").out())
+        assertThat(
+                        Cli.inThisJvm(folder, cluster.node(prepares).port())
+                                .run("transaction", "list")
+                                .out())
                 .containsPattern("/2/2 +" + x + " +0 +1 ");
 
         CompletableFuture<AppendResult> waiting = write(x).sendAsync();
@@ -238,18 +241,18 @@ class TransactionIT {
     void aRestoreReportsAHalfOfATransactionAndARetryCompletesIt() {
         Append[] parts = {write(x).expect(Expect.noStream()), write(y)};
         List<AppendResult> written = client.appendAcross(parts).send().parts();
-        new Cli(folder, cluster.node(1).port()).json("backup", "create", "backup");
+        Cli.inThisJvm(folder, cluster.node(1).port()).json("backup", "create", path("backup"));
         String half =
                 "0:0:%d,1:0:%d"
                         .formatted(
                                 written.get(0).lastSequence(), written.get(1).lastSequence() - 1);
         try (LocalCluster restored = cluster("restored", 1);
                 RidgelineClient again = connect(restored)) {
-            Cli cli = new Cli(folder, restored.node(1).port());
+            Cli cli = Cli.inThisJvm(folder, restored.node(1).port());
             assertThat(
                             cli.json(
                                             "restore",
-                                            "backup",
+                                            path("backup"),
                                             "--to-position",
                                             half,
                                             "--accept-incomplete")
@@ -279,16 +282,19 @@ class TransactionIT {
         long decided = written.get(1).lastOrdinal();
         assertThat(written.get(0).lastOrdinal()).isGreaterThan(decided);
         write(x).send();
-        new Cli(folder, cluster.node(1).port()).json("backup", "create", "cut");
+        Cli.inThisJvm(folder, cluster.node(1).port()).json("backup", "create", path("cut"));
         String time = Instant.EPOCH.plus(Ordinals.toMicros(decided), ChronoUnit.MICROS).toString();
 
         try (LocalCluster restored = cluster("completed", 1);
                 RidgelineClient again = connect(restored)) {
-            Cli cli = new Cli(folder, restored.node(1).port());
-            JsonNode result = cli.json("restore", "cut", "--to-time", time);
+            Cli cli = Cli.inThisJvm(folder, restored.node(1).port());
+            JsonNode result = cli.json("restore", path("cut"), "--to-time", time);
 
             assertThat(result.get("incompleteTransactions")).isEmpty();
-            assertThat(cli.json("restore", "cut", "--to-time", time).get("copiedEvents").asLong())
+            assertThat(
+                            cli.json("restore", path("cut"), "--to-time", time)
+                                    .get("copiedEvents")
+                                    .asLong())
                     .as("a repeat")
                     .isZero();
             assertThat(Position.parse(result.get("position").asText()).partitions())
@@ -324,12 +330,12 @@ class TransactionIT {
                                     },
                                     threads)));
             try {
-                Cli cli = new Cli(folder, cluster.node(1).port());
+                Cli cli = Cli.inThisJvm(folder, cluster.node(1).port());
                 backup =
                         Awaitility.await("a cut between a decision and its other part")
                                 .atMost(PATIENCE.multipliedBy(3))
                                 .until(
-                                        () -> cli.json("backup", "create", "busy"),
+                                        () -> cli.json("backup", "create", path("busy")),
                                         each ->
                                                 leadOfDecisions(
                                                                 Position.parse(
@@ -346,7 +352,8 @@ class TransactionIT {
 
         try (LocalCluster restored = cluster("whole", 1);
                 RidgelineClient again = connect(restored)) {
-            JsonNode result = new Cli(folder, restored.node(1).port()).json("restore", "busy");
+            JsonNode result =
+                    Cli.inThisJvm(folder, restored.node(1).port()).json("restore", path("busy"));
 
             assertThat(result.get("incompleteTransactions")).isEmpty();
             assertThat(leadOfDecisions(again.end(Source.all()))).isEqualTo(lead);
@@ -396,5 +403,9 @@ class TransactionIT {
         try (Subscription _ = from.subscribe(Source.all()).after(whole.start()).start(whole)) {
             return next.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
         }
+    }
+
+    private String path(String name) {
+        return folder.resolve(name).toString();
     }
 }

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,9 +32,7 @@ class BenchReportIT {
                                 "-Dridgeline.partitions=4",
                                 "-Dridgeline.monitoring.interval=100ms")
                         .start()) {
-            Awaitility.await()
-                    .atMost(PATIENCE)
-                    .until(() -> dev.out().contains("\"ready\"") || !dev.process().isAlive());
+            dev.awaitOutput("\"ready\"");
             int port =
                     Outcome.parse(dev.out().lines().findFirst().orElseThrow()).get("port").asInt();
             Cli cli = new Cli(folder, port);

@@ -30,7 +30,7 @@ class ImportIT {
     static void start() {
         folder = TestEnvironment.folder(ImportIT.class, "node");
         node = Node.on(folder.resolve("data")).start();
-        cli = new Cli(folder, node.port());
+        cli = Cli.inThisJvm(folder, node.port());
     }
 
     @AfterAll
@@ -106,7 +106,7 @@ class ImportIT {
 
         String exported = cli.run("read", "--all", "--json").out();
         try (Node other = Node.on(folder.resolve("copy")).start()) {
-            Cli copy = new Cli(folder, other.port());
+            Cli copy = Cli.inThisJvm(folder, other.port());
             for (boolean again : new boolean[] {false, true}) {
                 Outcome imported = copy.command("import", "-", "--json").reading(exported).run();
                 assertThat(imported.exit()).as("%s", imported).isZero();

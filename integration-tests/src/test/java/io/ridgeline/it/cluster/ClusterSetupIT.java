@@ -99,11 +99,7 @@ class ClusterSetupIT {
         }
         for (int node : nodes) {
             Command.Running running = Objects.requireNonNull(RUNNING.get(node));
-            Awaitility.await("a ready node")
-                    .atMost(PATIENCE)
-                    .until(() ->
-                            running.out().contains("is ready") || !running.process().isAlive());
-            assertThat(running.out()).as(running.err()).contains("is ready");
+            running.awaitOutput("is ready");
             assertThat(running.err()).doesNotContain("ClientTls");
         }
     }

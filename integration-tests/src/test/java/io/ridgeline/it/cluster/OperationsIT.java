@@ -79,7 +79,7 @@ class OperationsIT {
     }
 
     private static Cli cli(int node) {
-        return new Cli(FOLDER, cluster.node(node).port());
+        return Cli.inThisJvm(FOLDER, cluster.node(node).port());
     }
 
     /// {@return the number of a node that does not coordinate a partition}

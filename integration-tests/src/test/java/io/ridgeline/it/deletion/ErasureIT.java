@@ -100,7 +100,7 @@ class ErasureIT {
     }
 
     private Cli cli() {
-        return new Cli(folder, cluster.node(2).port());
+        return Cli.inThisJvm(folder, cluster.node(2).port());
     }
 
     private static void until(ThrowingRunnable assertion) {
@@ -175,7 +175,7 @@ class ErasureIT {
                     .isInstanceOf(VersionConflictException.class);
         }
         List<String> others = publicEvents();
-        cli().json("backup", "create", "backups", "--timeout", "60s");
+        cli().json("backup", "create", path("backups"), "--timeout", "60s");
         until(() ->
                 assertThat(placesWith("SECRET"))
                         .anyMatch(place -> place.startsWith("table "))
@@ -215,7 +215,7 @@ class ErasureIT {
                                 .at("/receipt/finished")
                                 .asBoolean())
                 .isTrue();
-        cli().json("backup", "scrub", "backups", "--timeout", "60s");
+        cli().json("backup", "scrub", path("backups"), "--timeout", "60s");
 
         assertThat(placesWith("SECRET")).isEmpty();
         assertThat(ByteSearch.inBackups(folder.resolve("backups"), "SECRET")).isEmpty();
@@ -227,7 +227,8 @@ class ErasureIT {
 
         try (LocalCluster restored = cluster("restored", 1).start();
                 RidgelineClient copy = connect(restored)) {
-            new Cli(folder, restored.node(1).port()).json("restore", "backups", "--timeout", "60s");
+            Cli.inThisJvm(folder, restored.node(1).port())
+                    .json("restore", path("backups"), "--timeout", "60s");
             assertThat(copy.read(Source.stream("orders")).stream().map(RecordedEvent::isErased))
                     .containsExactly(false, true, false);
             assertThat(copy.erasures().erase(Erase.stream("orders")).events()).isEqualTo(2);
@@ -458,9 +459,9 @@ class ErasureIT {
         assertThat(erased("moved-1")).hasSizeGreaterThan(1).containsOnly(true);
         until(() -> assertThat(client.erasures().receipt().isFinished()).isTrue());
         assertThat(placesWith("SPLIT")).isEmpty();
-        cli().json("backup", "create", "later", "--timeout", "60s");
+        cli().json("backup", "create", path("later"), "--timeout", "60s");
         assertThat(ByteSearch.inBackups(folder.resolve("later"), "SPLIT")).isEmpty();
-        cli().json("backup", "verify", "later", "--restore");
+        new Cli(folder, cluster.node(2).port()).json("backup", "verify", "later", "--restore");
         assertThat(cli().run("partition", "verify", "--all", "--timeout", "60s").exit()).isZero();
     }
 
@@ -480,7 +481,7 @@ class ErasureIT {
                 other.append("left-" + i).event(marked("LEFT")).send();
             }
             assertThat(ByteSearch.inFiles(two.disk(2), "LEFT")).isNotEmpty();
-            Cli first = new Cli(folder, two.node(1).port());
+            Cli first = Cli.inThisJvm(folder, two.node(1).port());
             until(() ->
                     assertThat(
                                     first.run("node", "remove", "n2", "--wait", "--timeout", "60s")
@@ -607,7 +608,7 @@ class ErasureIT {
                 .map(record -> Erasure.of(record).events().isEmpty() ? "prepared copies" : "events")
                 .containsExactly("prepared copies", "events");
 
-        cli().json("backup", "create", "cut", "--timeout", "60s");
+        cli().json("backup", "create", path("cut"), "--timeout", "60s");
         String position =
                 "%d:0:%d,%d:0:%d"
                         .formatted(
@@ -617,8 +618,8 @@ class ErasureIT {
                                 client.backups().point(1 - partition).getLastSequence());
         try (LocalCluster restored = cluster("cut-restored", 1).start();
                 RidgelineClient copy = connect(restored)) {
-            new Cli(folder, restored.node(1).port())
-                    .json("restore", "cut", "--to-position", position, "--timeout", "60s");
+            Cli.inThisJvm(folder, restored.node(1).port())
+                    .json("restore", path("cut"), "--to-position", position, "--timeout", "60s");
             until(() -> assertThat(copy.erasures().isFinished(Erase.stream("cut-1"))).isTrue());
             assertThat(copy.read(Source.key("cut-1")).erasureNotices().linearizable().stream())
                     .map(RecordedEvent::isErasureNotice)
@@ -679,7 +680,7 @@ class ErasureIT {
             until(() ->
                     assertThat(other.operations().recovery().fencedPartitions("n1")).hasSize(3));
 
-            Cli survivor = new Cli(folder, three.node(3).port());
+            Cli survivor = Cli.inThisJvm(folder, three.node(3).port());
             Outcome rejoin =
                     survivor.run(
                             "partition",
@@ -699,5 +700,9 @@ class ErasureIT {
             assertThat(other.erasures().receipt().outOfReach())
                     .anyMatch(line -> line.contains("given up in a recovery"));
         }
+    }
+
+    private String path(String name) {
+        return folder.resolve(name).toString();
     }
 }

@@ -364,7 +364,7 @@ class RetentionIT {
     }
 
     private Cli cli() {
-        return new Cli(folder, cluster.node(2).port());
+        return Cli.inThisJvm(folder, cluster.node(2).port());
     }
 
     @Test
@@ -456,13 +456,14 @@ class RetentionIT {
                 .doesNotContain("$retention");
         assertThat(versions("$retention")).isEmpty();
 
-        cli().json("backup", "create", "backup", "--timeout", "60s");
+        cli().json("backup", "create", path("backup"), "--timeout", "60s");
         try (LocalCluster restored = cluster("restored", 1).start();
                 RidgelineClient copy = connect(restored)) {
-            new Cli(folder, restored.node(1).port()).json("restore", "backup", "--timeout", "60s");
+            Cli.inThisJvm(folder, restored.node(1).port())
+                    .json("restore", path("backup"), "--timeout", "60s");
             assertThat(copy.retention().list()).isEqualTo(client.retention().list());
             copy.append("moved-1").event("Measured", "1").send();
-            Cli onCopy = new Cli(folder, restored.node(1).port());
+            Cli onCopy = Cli.inThisJvm(folder, restored.node(1).port());
             until(() ->
                     assertThat(onCopy.run("health").out())
                             .contains("RETENTION_PAUSED", "restored"));
@@ -472,5 +473,9 @@ class RetentionIT {
             assertThat(onCopy.json("retention", "resume").get("changed").asBoolean()).isTrue();
             until(() -> assertThat(copy.range("moved-1", "")).isEqualTo(new StreamRange(4, 4)));
         }
+    }
+
+    private String path(String name) {
+        return folder.resolve(name).toString();
     }
 }

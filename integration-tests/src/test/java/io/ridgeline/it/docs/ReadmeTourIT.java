@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /// Runs the first commands of the README, and the tour, exactly as they are written, each in a
@@ -32,9 +31,7 @@ class ReadmeTourIT {
                         .with("RIDGELINE_MANAGEMENT_PORT", Integer.toString(httpPort));
 
         try (Command.Running node = start.start()) {
-            Awaitility.await("a ready node")
-                    .atMost(Duration.ofMinutes(2))
-                    .until(() -> node.out().contains("is ready") || !node.process().isAlive());
+            node.awaitOutput("is ready");
             Outcome outcome =
                     readme(folder, "append-and-read", httpPort)
                             .with("RIDGELINE_SERVER", server)

@@ -31,7 +31,7 @@ class AdaptiveQuorumIT {
                 cluster.kill(1);
                 cluster.kill(2);
                 awaitReplicas(cluster, 3);
-                assertThat(new Cli(folder, cluster.node(5).port()).run("status").out())
+                assertThat(Cli.inThisJvm(folder, cluster.node(5).port()).run("status").out())
                         .contains(
                                 "fewer replicas: partitions 0-3",
                                 "only 2 of 3",

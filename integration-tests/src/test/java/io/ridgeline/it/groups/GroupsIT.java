@@ -337,7 +337,7 @@ class GroupsIT {
                 () -> record(client.group("strict")));
         crowd.forEach(GroupMember::close);
 
-        assertThat(new Cli(FOLDER, node.port()).lines("audit", "--limit", "1000"))
+        assertThat(Cli.inThisJvm(FOLDER, node.port()).lines("audit", "--limit", "1000"))
                 .anyMatch(record ->
                         record.toString().contains("strict-")
                                 && record.toString().contains("CreateGroup"));
@@ -500,7 +500,7 @@ class GroupsIT {
             client.group("restored").await(append("restored-c"), PATIENCE);
         }
         String backups = FOLDER.resolve("backups").toString();
-        new Cli(FOLDER, node.port()).lines("backup", "create", backups);
+        Cli.inThisJvm(FOLDER, node.port()).lines("backup", "create", backups);
 
         seen.clear();
         try (Node restored =
@@ -509,7 +509,7 @@ class GroupsIT {
                                 .start();
                 RidgelineClient other = RidgelineClient.connect("127.0.0.1:" + restored.port())) {
             assertThat(other.groups().list()).isEmpty();
-            new Cli(FOLDER, restored.port())
+            Cli.inThisJvm(FOLDER, restored.port())
                     .lines("restore", backups, "--to-time", between.toString());
             try (GroupMember _ = record(other.group("restored").existing())) {
                 other.group("restored")

@@ -133,7 +133,7 @@ class HttpApiIT {
         assertThat(lines)
                 .contains(data)
                 .isEqualTo(
-                        new Cli(FOLDER, node.port())
+                        Cli.inThisJvm(FOLDER, node.port())
                                 .run("read", "--stream", "same", "--json")
                                 .out());
         JsonNode repeat =

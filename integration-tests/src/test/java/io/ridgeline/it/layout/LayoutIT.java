@@ -60,7 +60,7 @@ class LayoutIT {
                         load.awaitMore(WRITES);
                         cluster.list(1, 2, 3, 4, 5, 6);
                         cluster.join(4, 5, 6);
-                        Cli cli = new Cli(folder, cluster.node(4).port());
+                        Cli cli = Cli.inThisJvm(folder, cluster.node(4).port());
                         refusalsAndDryRunsChangeNothing(cli, operations);
 
                         addReplaceAndRemove(cluster, operations);

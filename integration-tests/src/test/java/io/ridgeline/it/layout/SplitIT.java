@@ -362,7 +362,7 @@ class SplitIT {
         EventData first = EventData.json("Opened", "{}");
         try (Node node = launcher.start();
                 RidgelineClient client = connect("127.0.0.1:" + node.port())) {
-            Cli cli = new Cli(folder, node.port());
+            Cli cli = Cli.inThisJvm(folder, node.port());
             written.add(client.append(FOLLOWED).event(first).send());
             written.add(client.append(FOLLOWED).event("Booked", "1").send());
             STREAMS.stream()

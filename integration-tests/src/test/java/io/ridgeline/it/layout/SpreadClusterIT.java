@@ -68,7 +68,7 @@ class SpreadClusterIT {
     }
 
     private Cli cli(Node node) {
-        return new Cli(folder, node.port());
+        return Cli.inThisJvm(folder, node.port());
     }
 
     /// Requires every event exactly once, and those of a partition in order.

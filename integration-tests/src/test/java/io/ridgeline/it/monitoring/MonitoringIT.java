@@ -126,7 +126,7 @@ class MonitoringIT {
     }
 
     private static Cli cli() {
-        return new Cli(FOLDER, cluster.node(2).port());
+        return Cli.inThisJvm(FOLDER, cluster.node(2).port());
     }
 
     private static NodeDetails details(int node) {
@@ -335,7 +335,7 @@ class MonitoringIT {
     @Test
     void theArchiveDescribesAllNodesWithoutSecrets() throws IOException {
         eventually(() -> assertThat(client.monitoring().nodes().byNode()).hasSize(3));
-        cli().json("diagnostics", "--output", "report.zip");
+        cli().json("diagnostics", "--output", FOLDER.resolve("report.zip").toString());
         Map<String, String> expected =
                 Map.of(
                         "configuration.txt",
@@ -477,7 +477,7 @@ class MonitoringIT {
                     // Only a process has its own folder, for the archive.
                     Outcome outcome =
                             command.equals("diagnostics")
-                                    ? cli().run(command)
+                                    ? cli().command(command).run()
                                     : CommandTree.run(
                                             (command
                                                             + " --server 127.0.0.1:"

@@ -4,17 +4,33 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /// Runs the `ridgeline` command against one node.
 public final class Cli {
     private final Path folder;
     private final String server;
+    private final boolean isInThisJvm;
 
+    /// Runs each command as a process, for tests of the start script, of signals and of relative
+    /// paths.
+    ///
     /// @param folder the working directory, which also receives the output
     /// @param port the client port of a local node
     public Cli(Path folder, int port) {
+        this(folder, port, false);
+    }
+
+    private Cli(Path folder, int port, boolean isInThisJvm) {
         this.folder = folder;
         this.server = "localhost:" + port;
+        this.isInThisJvm = isInThisJvm;
+    }
+
+    /// {@return a CLI that runs commands in this JVM, which saves most of a second for each} Paths
+    /// in arguments must be absolute. Only [#command] starts a process.
+    public static Cli inThisJvm(Path folder, int port) {
+        return new Cli(folder, port, true);
     }
 
     /// Adds a user to a file.
@@ -27,14 +43,16 @@ public final class Cli {
         return good(Command.ridgeline(folder, arguments).run()).json().get("token").asText();
     }
 
-    /// {@return a command that is not started yet}
+    /// {@return a command for a process that is not started yet}
     public Command command(String... arguments) {
         return Command.ridgeline(folder, arguments).with("RIDGELINE_SERVER", server);
     }
 
     /// Runs a command and waits for its end.
     public Outcome run(String... arguments) {
-        return command(arguments).run();
+        return isInThisJvm
+                ? CommandTree.start(List.of(arguments), Map.of("RIDGELINE_SERVER", server)).await()
+                : command(arguments).run();
     }
 
     /// Runs a command with `--json` that must succeed and print one line.

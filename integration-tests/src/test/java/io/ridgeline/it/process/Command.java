@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /// A command line to run as a process. Its output goes to files, because a full pipe would block
 /// it.
@@ -167,6 +169,27 @@ public final class Command {
         /// {@return the standard error so far}
         public String err() {
             return read(err);
+        }
+
+        /// Waits for up to five minutes until the standard output contains a text. Kills the
+        /// process and fails if it does not.
+        public void awaitOutput(String text) {
+            try {
+                Awaitility.await()
+                        .atMost(Duration.ofMinutes(5))
+                        .pollDelay(Duration.ZERO)
+                        .pollInterval(Duration.ofMillis(20))
+                        .until(() -> out().contains(text) || !process.isAlive());
+            } catch (ConditionTimeoutException e) {
+                close();
+                throw new AssertionError(line + " did not start in time: " + err(), e);
+            }
+            if (!out().contains(text)) {
+                close();
+                throw new AssertionError(
+                        "%s ended during its start, with exit code %d: %s"
+                                .formatted(line, process.exitValue(), err()));
+            }
         }
 
         /// Waits for the end of the process. Kills it and fails after the time limit.

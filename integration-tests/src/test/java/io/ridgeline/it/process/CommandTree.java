@@ -27,7 +27,10 @@ public final class CommandTree {
         SortedMap<String, CommandSpec> leaves = new TreeMap<>();
         addLeaves(
                 Ridgeline.commandLine(
-                        terminal(OutputStream.nullOutputStream(), OutputStream.nullOutputStream())),
+                        terminal(
+                                OutputStream.nullOutputStream(),
+                                OutputStream.nullOutputStream(),
+                                Map.of())),
                 leaves);
         return leaves;
     }
@@ -40,13 +43,19 @@ public final class CommandTree {
         command.getSubcommands().values().forEach(each -> addLeaves(each, leaves));
     }
 
-    private static Terminal terminal(OutputStream out, OutputStream err) {
-        return new Terminal(InputStream.nullInputStream(), out, err, Map.of(), Set.of());
+    private static Terminal terminal(
+            OutputStream out, OutputStream err, Map<String, String> environment) {
+        return new Terminal(InputStream.nullInputStream(), out, err, environment, Set.of());
     }
 
     /// Starts a command without waiting.
     public static Running start(List<String> arguments) {
-        return new Running(arguments);
+        return start(arguments, Map.of());
+    }
+
+    /// Starts a command with environment variables, without waiting.
+    public static Running start(List<String> arguments, Map<String, String> environment) {
+        return new Running(arguments, environment);
     }
 
     /// Runs a command and waits for its end.
@@ -61,9 +70,9 @@ public final class CommandTree {
         private final ByteArrayOutputStream err = new ByteArrayOutputStream();
         private final CompletableFuture<Integer> exit;
 
-        private Running(List<String> arguments) {
+        private Running(List<String> arguments, Map<String, String> environment) {
             this.arguments = arguments;
-            Terminal terminal = terminal(out, err);
+            Terminal terminal = terminal(out, err, environment);
             exit =
                     CompletableFuture.supplyAsync(
                             () -> Ridgeline.run(terminal, arguments.toArray(String[]::new)),

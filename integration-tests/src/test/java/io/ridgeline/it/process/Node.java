@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.restassured.RestAssured;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.AdminGrpc.AdminBlockingStub;
 import io.ridgeline.api.v1.EventStoreGrpc;
@@ -13,6 +12,10 @@ import io.ridgeline.api.v1.EventStoreGrpc.EventStoreBlockingStub;
 import io.ridgeline.api.v1.EventStoreGrpc.EventStoreStub;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,11 +25,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /// A node that runs as a separate process and is ready.
 public final class Node implements AutoCloseable {
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
     private final Command.Running running;
     private final Path data;
     private final JsonNode ready;
@@ -106,16 +111,19 @@ public final class Node implements AutoCloseable {
     ///
     /// @param labels such as `node="n1"`
     public double metric(String name, String... labels) {
-        return RestAssured.given()
-                .baseUri("http://127.0.0.1")
-                .port(managementPort())
-                .get("/q/metrics")
-                .asString()
+        return metrics()
                 .lines()
                 .filter(line -> line.startsWith(name + "{") || line.startsWith(name + " "))
                 .filter(line -> Stream.of(labels).allMatch(line::contains))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                 .sum();
+    }
+
+    /// Tests poll this, and a request of REST Assured costs far more than the node's answer.
+    private String metrics() {
+        URI address = URI.create("http://127.0.0.1:" + managementPort() + "/q/metrics");
+        HttpRequest request = HttpRequest.newBuilder(address).header("Accept", "*/*").build();
+        return HTTP.sendAsync(request, BodyHandlers.ofString()).join().body();
     }
 
     /// {@return the resident memory of the process, in bytes}
@@ -271,7 +279,6 @@ public final class Node implements AutoCloseable {
         }
 
         /// Sets the client port, which is random by default.
-
         public Launcher port(int wanted) {
             port = wanted;
             return this;
@@ -293,19 +300,12 @@ public final class Node implements AutoCloseable {
         /// Waits until a launched node is ready.
         public Node await(Command.Running running) {
             try {
-                Awaitility.await("a ready node")
-                        .atMost(Duration.ofMinutes(5))
-                        .pollDelay(Duration.ZERO)
-                        .pollInterval(Duration.ofMillis(20))
-                        .until(() -> running.out().contains("\n") || !running.process().isAlive());
-                if (!running.out().contains("\n")) {
-                    throw new AssertionError("the node ended during its start: " + running.err());
-                }
+                running.awaitOutput("\n");
                 JsonNode ready = Outcome.parse(running.out().lines().findFirst().orElseThrow());
                 return new Node(running, data, ready);
             } catch (RuntimeException | AssertionError e) {
                 running.close();
-                throw new AssertionError("the node did not start: " + running.err(), e);
+                throw e;
             }
         }
 

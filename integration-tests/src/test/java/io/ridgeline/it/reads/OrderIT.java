@@ -84,7 +84,8 @@ class OrderIT {
                 extendChain(cluster, 60);
                 replaysAgree(cluster);
                 streamsAreReadAndFollowedAnywhere(cluster);
-                new Cli(folder, cluster.node(1).port()).lines("partition", "split", "0", "--wait");
+                Cli.inThisJvm(folder, cluster.node(1).port())
+                        .lines("partition", "split", "0", "--wait");
                 extendChain(cluster, 30);
                 for (Iterator<SubscribeFrame> frames : live) {
                     assertThat(take(frames, chain.size()))

@@ -77,7 +77,7 @@ class DamagedStateIT {
             Awaitility.await()
                     .atMost(PATIENCE)
                     .untilAsserted(() ->
-                            assertThat(new Cli(folder, node.port()).run("health").out())
+                            assertThat(Cli.inThisJvm(folder, node.port()).run("health").out())
                                     .contains(
                                             "RETENTION_PAUSED",
                                             "SCHEMAS_DAMAGED",

@@ -124,7 +124,8 @@ class FullDiskIT {
             assertThat(client.erasures().erase(Erase.stream("stream-0")).events()).isPositive();
             client.retention().set(RetentionRule.ofPrefix("stream-").withMaxCount(1));
             resume(node);
-            new Cli(folder, node.port()).lines("erase", "--stream", "stream-0", "--yes", "--wait");
+            Cli.inThisJvm(folder, node.port())
+                    .lines("erase", "--stream", "stream-0", "--yes", "--wait");
         }
     }
 

@@ -89,7 +89,7 @@ class PostgresIT {
         try (Node postgres = Node.on(folder.resolve("data-postgres")).start()) {
             shell(folder, postgres, "sh import-events");
             assertThat(StoredEvents.of(postgres.events()).size()).isEqualTo(before.size());
-            assertThat(new Cli(folder, postgres.port()).lines("streams"))
+            assertThat(Cli.inThisJvm(folder, postgres.port()).lines("streams"))
                     .extracting(stream -> stream.get("events").asInt())
                     .containsExactlyInAnyOrder(8, 7, 7, 7, 7, 7, 7);
             Map<String, String> own =

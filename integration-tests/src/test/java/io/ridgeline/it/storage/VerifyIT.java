@@ -136,7 +136,7 @@ class VerifyIT {
     @Order(3)
     @Tag("ci")
     void aDryRunUnderLoadNamesTheDamageAndTheNextStep() throws IOException {
-        Cli cli = new Cli(FOLDER, cluster.node(3).port());
+        Cli cli = Cli.inThisJvm(FOLDER, cluster.node(3).port());
         int partition = damage(1, "reported");
         client.operations().transfer(partition, "n1");
         try (ClusterLoad load = ClusterLoad.start(cluster.addresses(), 2, PATIENCE)) {
@@ -160,7 +160,7 @@ class VerifyIT {
     @Order(4)
     @Tag("ci")
     void theCoordinatorIsRepairedUnderLoad() throws IOException {
-        Cli cli = new Cli(FOLDER, cluster.node(3).port());
+        Cli cli = Cli.inThisJvm(FOLDER, cluster.node(3).port());
         int partition = damage(1, "loaded");
         client.operations().transfer(partition, "n1");
         try (ClusterLoad load = ClusterLoad.start(cluster.addresses(), 2, PATIENCE)) {
