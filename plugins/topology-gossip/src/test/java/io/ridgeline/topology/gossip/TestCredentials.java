@@ -2,73 +2,57 @@ package io.ridgeline.topology.gossip;
 
 import io.ridgeline.spi.transport.Credentials;
 import io.ridgeline.spi.transport.TransportIdentity;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.KeyPair;
-import java.security.KeyPairGenerator;
-import java.security.Signature;
-import java.security.spec.X509EncodedKeySpec;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 
-/// A key pair. The identity is the public key in base64; valid addresses are `somewhere:port`.
+/// A random identity, whose signature is a hash of the identity, the purpose and the message. Both
+/// are as long as those of Ed25519, whose arithmetic would take nearly all the time of the tests.
+/// Valid addresses are `somewhere:port`.
 final class TestCredentials implements Credentials {
-    private final KeyPair pair;
+    private static final int IDENTITY_BYTES = 44;
+
+    private final String identity;
     private final String address;
 
     TestCredentials(String address) {
         this.address = address;
-        try {
-            pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
+        byte[] key = new byte[IDENTITY_BYTES];
+        ThreadLocalRandom.current().nextBytes(key);
+        identity = Base64.getEncoder().encodeToString(key);
     }
 
     String identity() {
-        return Base64.getEncoder().encodeToString(pair.getPublic().getEncoded());
+        return identity;
     }
 
     @Override
     public TransportIdentity self() {
-        return new TransportIdentity(identity(), List.of(address));
+        return new TransportIdentity(identity, List.of(address));
     }
 
     @Override
     public byte[] sign(String purpose, byte[] message) {
-        try {
-            Signature signature = Signature.getInstance("Ed25519");
-            signature.initSign(pair.getPrivate());
-            signature.update(bytes(purpose, message));
-            return signature.sign();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
+        return signature(identity, purpose, message);
     }
 
     @Override
-    public boolean verify(String identity, String purpose, byte[] message, byte[] signature) {
-        try {
-            Signature verifier = Signature.getInstance("Ed25519");
-            verifier.initVerify(
-                    KeyFactory.getInstance("Ed25519")
-                            .generatePublic(
-                                    new X509EncodedKeySpec(Base64.getDecoder().decode(identity))));
-            verifier.update(bytes(purpose, message));
-            return verifier.verify(signature);
-        } catch (GeneralSecurityException | IllegalArgumentException _) {
-            return false;
-        }
+    public boolean verify(String signer, String purpose, byte[] message, byte[] signature) {
+        return Arrays.equals(signature, signature(signer, purpose, message));
     }
 
-    private static byte[] bytes(String purpose, byte[] message) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.writeBytes(purpose.getBytes(StandardCharsets.UTF_8));
-        out.write(0);
-        out.writeBytes(message);
-        return out.toByteArray();
+    private static byte[] signature(String signer, String purpose, byte[] message) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-512");
+            digest.update((signer + '\0' + purpose + '\0').getBytes(StandardCharsets.UTF_8));
+            return digest.digest(message);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Override
