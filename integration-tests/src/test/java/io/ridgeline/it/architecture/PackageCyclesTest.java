@@ -37,6 +37,7 @@ class PackageCyclesTest {
     private static final Pattern COMMENT = Pattern.compile("(?m)^ *//.*");
     private static final Pattern IMPORT =
             Pattern.compile("(?m)^import (?:static )?[\\w.]+\\.(\\w+);");
+    private static final Pattern WORD = Pattern.compile("\\w+");
     private static final Pattern TYPE =
             Pattern.compile("(?<![\\w.\"])([a-z]\\w*(?:\\.[a-z]\\w*)+)\\.[A-Z]");
 
@@ -61,11 +62,12 @@ class PackageCyclesTest {
     /// An import that only a comment needs is no dependency.
     private static List<String> usedPackages(String source) {
         String code = IMPORT.matcher(source).replaceAll("");
+        Set<String> words =
+                WORD.matcher(code).results().map(MatchResult::group).collect(Collectors.toSet());
         String imports =
                 IMPORT.matcher(source)
                         .results()
-                        .filter(line ->
-                                Pattern.compile("\\b" + line.group(1) + "\\b").matcher(code).find())
+                        .filter(line -> words.contains(line.group(1)))
                         .map(MatchResult::group)
                         .collect(Collectors.joining("\n"));
         return TYPE.matcher(imports + code).results().map(type -> type.group(1)).toList();

@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ class StaticInitialisersTest {
         // Called classes of libraries are identified by name, so there is no need to load them.
         ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
         List<String> drawing = new ArrayList<>();
-        for (JavaClass each : new ClassFileImporter().importPaths(modules)) {
+        for (JavaClass each : new ClassFileImporter().importPaths(candidates(modules))) {
             if (each.getPackageName().startsWith("io.ridgeline")) {
                 each.getStaticInitializer()
                         .ifPresent(code ->
@@ -51,6 +52,26 @@ class StaticInitialisersTest {
             }
         }
         assertThat(drawing).isEmpty();
+    }
+
+    /// {@return the class files that name a static initialiser and something random} Importing all
+    /// others would take most of the time.
+    private static List<Path> candidates(List<Path> modules) throws IOException {
+        List<Path> candidates = new ArrayList<>();
+        for (Path module : modules) {
+            try (Stream<Path> files = Files.walk(module)) {
+                for (Path file :
+                        files.filter(each -> each.toString().endsWith(".class")).toList()) {
+                    String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
+                    if (bytes.contains("<clinit>")
+                            && (bytes.contains("Random") || bytes.contains("random"))) {
+                        candidates.add(file);
+                    }
+                }
+            }
+        }
+        assertThat(candidates).isNotEmpty();
+        return candidates;
     }
 
     private static boolean isRandom(JavaCall<?> call) {
