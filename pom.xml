@@ -74,7 +74,8 @@
     <test.excluded.unit>${test.excluded}</test.excluded.unit>
     <!-- A test that hangs fails with a dump of all threads. -Plong, or naming the test, lifts the limit. -->
     <test.timeout>15m</test.timeout>
-    <test.jvm>-Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true -XX:+EnableDynamicAgentLoading --add-opens=java.base/java.lang.invoke=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
+    <test.pages/>
+    <test.jvm>${test.pages} -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true -XX:+EnableDynamicAgentLoading --add-opens=java.base/java.lang.invoke=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
 
     <opentelemetry-proto.version>1.5.0-alpha</opentelemetry-proto.version>
     <quarkus.version>3.33.2</quarkus.version>
@@ -581,6 +582,18 @@
     </plugins>
   </build>
   <profiles>
+    <!-- Huge pages spare the tests most page faults. JVMs for other systems refuse the option. -->
+    <profile>
+      <id>linux</id>
+      <activation>
+        <os>
+          <name>Linux</name>
+        </os>
+      </activation>
+      <properties>
+        <test.pages>-XX:+UseTransparentHugePages</test.pages>
+      </properties>
+    </profile>
     <!-- The tests of .ci/run; see docs/internals/testing.md. -->
     <profile>
       <id>ci</id>

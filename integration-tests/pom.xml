@@ -292,6 +292,8 @@
         <configuration>
           <trimStackTrace>false</trimStackTrace>
           <forkCount>${it.forks}</forkCount>
+          <!-- The longest classes are in packages up to "modelbased", so no fork is left with one of them at the end. -->
+          <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <ridgeline.root>${project.basedir}/..</ridgeline.root>
             <ridgeline.work>${project.build.directory}/it</ridgeline.work>

@@ -12,8 +12,8 @@
   <name>Ridgeline :: plugins/storage-file</name>
 
   <properties>
-    <!-- These tests compute for long enough to gain from the optimizing compiler. -->
-    <test.jit/>
+    <!-- These tests compute for long enough to gain from the optimizing compiler, if it inlines as little as in a node. -->
+    <test.jit>-XX:FreqInlineSize=80 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=8 -XX:TypeProfileLevel=0</test.jit>
   </properties>
 
   <dependencies>

@@ -11,6 +11,11 @@
   <artifactId>ridgeline-transport-libp2p</artifactId>
   <name>Ridgeline :: plugins/transport-libp2p</name>
 
+  <properties>
+    <!-- The ciphers are fast only with the optimizing compiler. -->
+    <test.jit/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ridgeline</groupId>
@@ -88,6 +93,8 @@
         <configuration>
           <systemPropertyVariables>
             <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
+            <!-- A leak is reported with the stack of its allocation. Recording later accesses, too, is slow. -->
+            <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
           </systemPropertyVariables>
         </configuration>
       </plugin>
