@@ -663,7 +663,7 @@ class AccessIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("ci")
     void theManualShowsALogin() throws IOException {
         Path folder = TestEnvironment.folder(AccessIT.class, "manual");
         Files.createSymbolicLink(folder.resolve("ridgeline"), TestEnvironment.script());

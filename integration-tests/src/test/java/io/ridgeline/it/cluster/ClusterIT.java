@@ -239,7 +239,6 @@ class ClusterIT {
 
     /// The other nodes remember the start time of its last process, and refuse older ones.
     @Test
-    @Tag("long")
     void aNodeWhoseClockWasAheadIsRebuiltOnAnEmptyDisk() {
         assumeTrue(LocalCluster.canShiftClocks(), "libfaketime is not installed");
         try (LocalCluster cluster = threeNodes("ahead").start()) {

@@ -249,7 +249,6 @@ class ClusterPortIT {
     }
 
     @Test
-    @Tag("long")
     void silentConnectionsAreLimitedAndClosedAndKeepNoNodeOut() {
         cluster.logOnFailure(() -> {
             List<Socket> silent = new ArrayList<>();

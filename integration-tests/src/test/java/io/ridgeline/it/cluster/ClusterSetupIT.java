@@ -275,7 +275,7 @@ class ClusterSetupIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("ci")
     void withoutAMajorityUsersCanBeRemovedButNotAdded() {
         String token = command("user", "add", "thief").out().strip();
         kill(2);

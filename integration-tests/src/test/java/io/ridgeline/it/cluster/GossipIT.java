@@ -70,7 +70,7 @@ class GossipIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("ci")
     void aNodeThatLostItsDataRejoinsAsAFounder() {
         try (LocalCluster cluster = threeNodes("wiped")) {
             String allowed = cluster.identities();

@@ -196,7 +196,7 @@ class OperationsIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("ci")
     void aDrainedReplicaStaysOutOfServiceUntilItIsReturned() {
         underLoad(() -> {
             int drained = cluster.coordinatorOf(2);
