@@ -72,8 +72,13 @@ class ErasureIT {
     private final RidgelineClient client = connect(cluster);
 
     private LocalCluster cluster(String name, int nodes) {
+        // Each erasure rewrites a whole segment, and each search reads all of them.
         return LocalCluster.of(
-                folder.resolve(name), nodes, node -> node.with("ridgeline.partitions", "2"));
+                folder.resolve(name),
+                nodes,
+                node ->
+                        node.with("ridgeline.partitions", "2")
+                                .with("ridgeline.storage.file.segment-size", "2M"));
     }
 
     private static RidgelineClient connect(LocalCluster cluster) {

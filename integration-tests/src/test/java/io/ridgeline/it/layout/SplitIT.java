@@ -50,6 +50,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -132,10 +133,16 @@ class SplitIT {
         }
 
         void await(Map<String, List<UUID>> expected) {
-            Awaitility.await()
-                    .atMost(PATIENCE)
-                    .failFast(() -> subscription.done().getNow(null))
-                    .untilAsserted(() -> assertThat(ids).isEqualTo(expected));
+            try {
+                Awaitility.await()
+                        .atMost(PATIENCE)
+                        .failFast(() -> subscription.done().getNow(null))
+                        .until(() -> ids.equals(expected));
+            } catch (ConditionTimeoutException e) {
+                // Describing the difference takes too long to do it at each poll.
+                assertThat(ids).isEqualTo(expected);
+                throw e;
+            }
             subscription.close();
         }
     }

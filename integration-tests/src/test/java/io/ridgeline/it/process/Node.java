@@ -262,7 +262,9 @@ public final class Node implements AutoCloseable {
         /// Makes the JVM touch the whole heap at its start. Otherwise, the resident memory grows
         /// with every part of the heap that is used for the first time.
         public Launcher touchingHeap() {
-            return environment("RIDGELINE_JAVA_OPTS", "-Xms256m -XX:+AlwaysPreTouch");
+            return environment(
+                    "RIDGELINE_JAVA_OPTS",
+                    TestEnvironment.compilerOptions() + " -Xms256m -XX:+AlwaysPreTouch");
         }
 
         /// Lets partitions stay where they are while no node fails. Otherwise, the oldest node

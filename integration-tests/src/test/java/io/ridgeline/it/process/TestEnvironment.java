@@ -54,6 +54,11 @@ public final class TestEnvironment {
         return !executable().isEmpty();
     }
 
+    /// {@return the options for the JIT compilers of nodes and commands}
+    static String compilerOptions() {
+        return System.getProperty("test.jit", "");
+    }
+
     static String executable() {
         return System.getProperty("it.executable", "");
     }
