@@ -7,9 +7,13 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.StreamObserver;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
+import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.api.v1.ConsumeResponse;
+import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.NewEvent;
@@ -42,6 +46,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -52,6 +57,13 @@ class MemoryIT {
     private static final String APPEND = "ridgeline.v1.EventStore/Append";
     private static final int MEGABYTE = 1_000_000;
     private static final int LARGE_EVENTS = 20;
+
+    /// Patterns of nearly the largest size, which match every event.
+    private static final Filter PATTERNS =
+            Filter.newBuilder()
+                    .setStreamPattern(".|" + "\\pL".repeat(340))
+                    .setTypePattern(".|" + "\\pL".repeat(340))
+                    .build();
 
     private static Node node;
 
@@ -245,6 +257,59 @@ class MemoryIT {
                                                     .build())
                                     .hasNext())
                     .isTrue();
+        } finally {
+            channel.shutdownNow();
+        }
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() ->
+                        node.metric("ridgeline_memory_used_bytes", "use=\"subscriptions\"") == 0);
+    }
+
+    /// Without a limit, the patterns of these reads would take more than the heap.
+    @Test
+    void stalledReadsAreRefusedBeforeTheyFillTheHeap() {
+        for (int i = 0; i < 80; i++) {
+            node.events().append(Requests.append(event("long", MEGABYTE / 10)));
+        }
+        ReadStreamRequest request =
+                ReadStreamRequest.newBuilder().setStream("long").setFilter(PATTERNS).build();
+        assertRefusedInTime(
+                channel -> EventStoreGrpc.newBlockingStub(channel).readStream(request).next());
+    }
+
+    @Test
+    void membersAreRefusedBeforeTheyFillTheHeap() {
+        ConsumeRequest.Builder join = ConsumeRequest.newBuilder();
+        join.getJoinBuilder()
+                .setGroup("expensive")
+                .getCreateBuilder()
+                .getDefinitionBuilder()
+                .setFilter(PATTERNS.toBuilder().addTypes("None"));
+        List<BlockingClientCall<ConsumeRequest, ConsumeResponse>> members = new ArrayList<>();
+        assertRefusedInTime(channel -> {
+            for (var member : members) {
+                member.write(ConsumeRequest.getDefaultInstance());
+            }
+            members.add(ConsumerGroupsGrpc.newBlockingV2Stub(channel).consume());
+            members.getLast().write(join.build());
+            members.getLast().read();
+        });
+    }
+
+    /// Opens calls until one is refused, and checks that the node appends, and gets the memory
+    /// back.
+    private static void assertRefusedInTime(ThrowingConsumer<ManagedChannel> open) {
+        ManagedChannel channel = node.newChannel();
+        try {
+            assertThatThrownBy(
+                            () -> {
+                                for (int i = 0; i < 1_000; i++) {
+                                    open.accept(channel);
+                                }
+                            })
+                    .hasMessageContainingAll("RESOURCE_EXHAUSTED", "RIDGELINE_HEAP");
+            appendSmall(30);
         } finally {
             channel.shutdownNow();
         }

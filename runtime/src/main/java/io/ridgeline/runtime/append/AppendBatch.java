@@ -66,15 +66,10 @@ final class AppendBatch implements ShardInput {
         loop.submit(this);
     }
 
-    /// Submits the batch, or executes it on the calling thread if the shard is idle. A virtual
-    /// thread must not call the storage (decision 20).
+    /// Submits the batch, or executes it on the calling thread if the shard is idle.
     void submitOrRun() {
         admission.count(appends, bytes);
-        if (Thread.currentThread().isVirtual()) {
-            loop.submit(this);
-        } else {
-            loop.submitOrRun(this);
-        }
+        loop.submitOrRun(this);
     }
 
     @Override

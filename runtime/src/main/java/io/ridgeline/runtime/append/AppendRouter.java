@@ -102,8 +102,10 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
 
         /// Submits the appends to their shards. Their answers may arrive before this returns, so
         /// the call must have queued the appends already.
-        void submit() {
-            if (batches.size() == 1) {
+        ///
+        /// @param mayRunHere whether the calling thread may do the work of an idle shard
+        void submit(boolean mayRunHere) {
+            if (mayRunHere && batches.size() == 1) {
                 batches.forEach(AppendBatch::submitOrRun);
             } else {
                 batches.forEach(AppendBatch::submit);

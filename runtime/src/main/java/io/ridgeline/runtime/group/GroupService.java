@@ -8,7 +8,6 @@ import io.grpc.Context;
 import io.ridgeline.api.v1.AwaitGroupRequest;
 import io.ridgeline.api.v1.AwaitGroupResponse;
 import io.ridgeline.api.v1.ConsumeRequest;
-import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.CreateGroupRequest;
 import io.ridgeline.api.v1.DeleteGroupRequest;
 import io.ridgeline.api.v1.ErrorCode;
@@ -156,7 +155,7 @@ public final class GroupService {
             ConsumeRequest.Join join,
             CallAccess caller,
             BiConsumer<CreateGroupRequest, GroupChange> onCreated) {
-        caller.require(ConsumerGroupsGrpc.getConsumeMethod());
+
         if (join.hasCreate()) {
             CreateGroupRequest create =
                     join.getCreate().toBuilder().setGroup(join.getGroup()).build();

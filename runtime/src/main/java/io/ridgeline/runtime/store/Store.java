@@ -6,6 +6,7 @@ import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendAcrossResponse;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
+import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
@@ -21,7 +22,6 @@ import io.ridgeline.runtime.access.Caller;
 import io.ridgeline.runtime.access.OpenCalls;
 import io.ridgeline.runtime.access.Permission;
 import io.ridgeline.runtime.call.CallMemory;
-import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.group.member.MemberCall;
 import io.ridgeline.runtime.group.member.MemberClient;
 import io.ridgeline.runtime.read.BoundsReading;
@@ -104,16 +104,18 @@ public final class Store {
         CompletableFuture<EncodedMessage> result = new CompletableFuture<>();
         submitted =
                 submitted
-                        .thenCompose(_ ->
-                                node.appends()
-                                        .submit(
-                                                request,
-                                                permitted(EventStoreGrpc.getAppendMethod()),
-                                                deadlineNanos,
-                                                result))
+                        .thenCompose(_ -> submit(request, result))
                         .handle((_, failure) ->
                                 failure != null && result.completeExceptionally(failure));
         return result;
+    }
+
+    /// Other fronts leave the write to the shard's thread. An event loop of HTTP parses so slowly
+    /// that its appends would seem to come alone, and each get a sync. KurrentDB's come from
+    /// virtual threads, which must not call the storage (decision 20).
+    private CompletableFuture<?> submit(byte[] request, CompletableFuture<EncodedMessage> result) {
+        CallAccess caller = permitted(EventStoreGrpc.getAppendMethod());
+        return node.appends().submit(request, caller, deadlineNanos, translated == null, result);
     }
 
     /// Appends a transaction with several partition keys.
@@ -156,16 +158,19 @@ public final class Store {
     }
 
     /// Makes the caller a member of the group that its first message names.
+    ///
+    /// @throws RefusedException if it may not read
     public MemberCall consume(MemberClient client) {
+        CallAccess caller = permitted(ConsumerGroupsGrpc.getConsumeMethod());
         CallMemory memory = new CallMemory(node.callMemory(), translated != null, true);
         MemberCall member =
                 node.groups()
                         .consume(
                                 client,
-                                access,
+                                caller,
                                 memory,
                                 (request, change) ->
-                                        node.commands().onJoined(request, change, access));
+                                        node.commands().onJoined(request, change, caller));
         watchLogin(member::end, member::cancel, member.done());
         return member;
     }

@@ -9,7 +9,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.Arrays;
 
 /// A response message that is already encoded.
 public final class EncodedMessage {
@@ -35,11 +34,6 @@ public final class EncodedMessage {
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("this node has written a malformed message", e);
         }
-    }
-
-    /// {@return the same message in a buffer of its own}
-    public EncodedMessage copy() {
-        return of(Arrays.copyOfRange(bytes, offset, offset + length));
     }
 
     /// {@return the length in bytes}

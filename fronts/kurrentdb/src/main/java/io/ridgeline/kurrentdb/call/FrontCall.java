@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 ///
 /// The call ends when the handler returns, or throws [RefusedException] or an error of
-/// [ClientErrors]. If the client leaves, the waiting methods throw, and the calls that the handler
-/// has made to the node are cancelled. Its thread is never interrupted.
+/// [ClientErrors]. If the client leaves, the waiting methods of this class throw, and a read ends.
+/// Other requests to the store go on until their result. Its thread is never interrupted.
 public final class FrontCall {
     private static final Logger LOG = Logger.getLogger(FrontCall.class);
 

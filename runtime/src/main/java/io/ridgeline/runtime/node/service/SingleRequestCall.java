@@ -76,8 +76,8 @@ abstract sealed class SingleRequestCall extends ServerCall.Listener<byte[]> {
             } else if (!isRefused) {
                 start(message);
             }
-        } catch (RefusedException e) {
-            end(e.refusal());
+        } catch (RuntimeException e) {
+            end(UnaryResponses.refusal(e));
         }
     }
 
