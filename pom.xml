@@ -426,7 +426,8 @@
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xlint:all,-processing,-classfile,-serial,-requires-automatic,-requires-transitive-automatic,-exports</arg>
+              <!-- No "path": a module that has only tests has no folder of main classes. -->
+              <arg>-Xlint:all,-path,-processing,-classfile,-serial,-requires-automatic,-requires-transitive-automatic,-exports</arg>
               <arg>${lint.doclint}</arg>
               <arg>-Werror</arg>
               <!-- one argument, one line -->
