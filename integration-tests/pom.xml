@@ -297,7 +297,8 @@
           <systemPropertyVariables>
             <ridgeline.root>${project.basedir}/..</ridgeline.root>
             <ridgeline.work>${project.build.directory}/it</ridgeline.work>
-            <ridgeline.fork>${surefire.forkNumber}</ridgeline.fork>
+            <!-- The digit keeps Maven from replacing the unknown expression with nothing, before Failsafe fills it in. -->
+            <ridgeline.fork>1${surefire.forkNumber}</ridgeline.fork>
             <ridgeline.version>${project.version}</ridgeline.version>
             <ridgeline.repository>${settings.localRepository}</ridgeline.repository>
             <it.kill.rounds>${it.kill.rounds}</it.kill.rounds>
