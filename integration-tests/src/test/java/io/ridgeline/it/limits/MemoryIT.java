@@ -4,22 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.StreamObserver;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.ConsumeRequest;
-import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.api.v1.ReadStreamRequest;
-import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.it.events.GrpcError;
 import io.ridgeline.it.events.Requests;
@@ -241,10 +242,8 @@ class MemoryIT {
             assertThatThrownBy(
                             () -> {
                                 for (int i = 0; i < 20_000; i++) {
-                                    Iterator<SubscribeFrame> frames =
-                                            EventStoreGrpc.newBlockingStub(channel)
-                                                    .subscribe(request);
-                                    SubscribeFrame _ = frames.next();
+                                    openAndStall(
+                                            channel, EventStoreGrpc.getSubscribeMethod(), request);
                                 }
                             })
                     .hasMessageContainingAll("RESOURCE_EXHAUSTED", "RIDGELINE_HEAP");
@@ -275,7 +274,7 @@ class MemoryIT {
         ReadStreamRequest request =
                 ReadStreamRequest.newBuilder().setStream("long").setFilter(PATTERNS).build();
         assertRefusedInTime(
-                channel -> EventStoreGrpc.newBlockingStub(channel).readStream(request).next());
+                channel -> openAndStall(channel, EventStoreGrpc.getReadStreamMethod(), request));
     }
 
     @Test
@@ -286,15 +285,39 @@ class MemoryIT {
                 .getCreateBuilder()
                 .getDefinitionBuilder()
                 .setFilter(PATTERNS.toBuilder().addTypes("None"));
-        List<BlockingClientCall<ConsumeRequest, ConsumeResponse>> members = new ArrayList<>();
+        List<ClientCall<ConsumeRequest, ?>> members = new ArrayList<>();
         assertRefusedInTime(channel -> {
-            for (var member : members) {
-                member.write(ConsumeRequest.getDefaultInstance());
-            }
-            members.add(ConsumerGroupsGrpc.newBlockingV2Stub(channel).consume());
-            members.getLast().write(join.build());
-            members.getLast().read();
+            members.forEach(member -> member.sendMessage(ConsumeRequest.getDefaultInstance()));
+            members.add(openAndStall(channel, ConsumerGroupsGrpc.getConsumeMethod(), join.build()));
         });
+    }
+
+    /// {@return a call that has taken its first response, and takes no other} A blocking stub would
+    /// ask for one more, and never release its buffer.
+    private static <Q, R> ClientCall<Q, R> openAndStall(
+            ManagedChannel channel, MethodDescriptor<Q, R> method, Q request) {
+        CompletableFuture<R> first = new CompletableFuture<>();
+        ClientCall<Q, R> call = channel.newCall(method, CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(R response) {
+                        first.complete(response);
+                    }
+
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        first.completeExceptionally(status.asRuntimeException(trailers));
+                    }
+                },
+                new Metadata());
+        call.request(1);
+        call.sendMessage(request);
+        if (method.getType().clientSendsOneMessage()) {
+            call.halfClose();
+        }
+        R _ = first.join();
+        return call;
     }
 
     /// Opens calls until one is refused, and checks that the node appends, and gets the memory
