@@ -2,8 +2,8 @@ package io.ridgeline.api.forms;
 
 import java.util.Set;
 
-/// Tells a caller what it may do after an error. The API and the client each have an `ErrorCode`,
-/// with the same names, so the methods take the name of a code.
+/// Sorts error codes by whether a retry is useful and safe. The API and the client each have an
+/// `ErrorCode`, with the same names, so the methods take the name of a code.
 public final class ErrorKinds {
     /// `UNAVAILABLE` is the client's code for a lost connection. `STORAGE_FULL` is not here, since
     /// it lasts until an operator acts.

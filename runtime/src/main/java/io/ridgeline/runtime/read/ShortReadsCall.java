@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.read;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -133,12 +132,7 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
 
     private static List<ShortRead> parse(byte[] message) {
         Require.atMost("message", "bytes", message.length, REQUEST_BYTES_MAX);
-        List<ShortRead> reads;
-        try {
-            reads = ShortReadsRequest.parseFrom(message).getReadsList();
-        } catch (InvalidProtocolBufferException e) {
-            throw RefusedException.invalid("message", "cannot be parsed: " + e.getMessage());
-        }
+        List<ShortRead> reads = Require.parsed(ShortReadsRequest.parser(), message).getReadsList();
         Require.valid(!reads.isEmpty(), "reads", "is empty");
         Require.atMost("reads", "count", reads.size(), READS_MAX);
         return reads;

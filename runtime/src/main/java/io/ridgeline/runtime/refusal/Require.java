@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.refusal;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import org.jspecify.annotations.Nullable;
 
 /// The preconditions that many requests share. All methods throw [RefusedException] if theirs does
@@ -32,5 +34,15 @@ public final class Require {
             throw new RefusedException(Refusal.starting());
         }
         return part;
+    }
+
+    /// {@return the request in some bytes} If a gRPC marshaller parsed a malformed one, its client
+    /// would see only an unknown error of the server.
+    public static <Q> Q parsed(Parser<Q> parser, byte[] message) {
+        try {
+            return parser.parseFrom(message);
+        } catch (InvalidProtocolBufferException e) {
+            throw RefusedException.invalid("message", "cannot be parsed: " + e.getMessage());
+        }
     }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Gives each caller its [Store]. Thread-safe.
 ///
-/// @param logins ends the long calls of users who lose their rights
+/// @param logins ends long calls when the rights of their user change
 /// @param unreadResponses shared by all calls of the node
 /// @param callMemory for reads and subscriptions themselves
 public record Stores(

@@ -1,6 +1,5 @@
 package io.ridgeline.kurrentdb.call;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.Context;
@@ -21,6 +20,7 @@ import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.read.ReadTask;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.store.Stores;
 import java.time.Duration;
 import java.util.Objects;
@@ -225,11 +225,7 @@ public final class FrontCall {
             return null;
         }
         call.request(1);
-        try {
-            return parser.parseFrom(message);
-        } catch (InvalidProtocolBufferException e) {
-            throw RefusedException.invalid("message", "cannot be parsed: " + e.getMessage());
-        }
+        return Require.parsed(parser, message);
     }
 
     private byte @Nullable [] dropReceived() {

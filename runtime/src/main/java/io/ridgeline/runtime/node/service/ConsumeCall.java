@@ -9,6 +9,7 @@ import io.ridgeline.runtime.group.member.MemberCall;
 import io.ridgeline.runtime.group.member.MemberClient;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.store.Store;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ final class ConsumeCall extends ServerCall.Listener<byte[]> implements MemberCli
     @Override
     public void onMessage(byte[] message) {
         try {
-            member.onMessage(SingleRequestCall.parse(ConsumeRequest.parser(), message));
+            member.onMessage(Require.parsed(ConsumeRequest.parser(), message));
         } catch (RefusedException e) {
             member.end(e.refusal());
         }

@@ -24,6 +24,7 @@ import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.layout.Routing;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.read.scan.ScanRequest;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.store.Store;
 import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.wire.EncodedMessage;
@@ -107,9 +108,7 @@ public final class EventStoreService implements BindableService {
                         message ->
                                 CompletableFuture.completedFuture(
                                         EncodedMessage.of(
-                                                answer.apply(
-                                                                SingleRequestCall.parse(
-                                                                        parser, message))
+                                                answer.apply(Require.parsed(parser, message))
                                                         .toByteArray())));
     }
 

@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.node.service;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.Metadata;
@@ -16,7 +15,7 @@ import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.read.EventReceiver;
 import io.ridgeline.runtime.read.ReadTask;
 import io.ridgeline.runtime.refusal.Refusal;
-import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.RecordedEventWriter;
@@ -38,18 +37,6 @@ abstract sealed class SingleRequestCall extends ServerCall.Listener<byte[]> {
         this.call = call;
         // A second message, which the method does not allow, must be noticed.
         call.request(2);
-    }
-
-    /// Parses a request. If a marshaller did, the client would see only an unknown error of the
-    /// server.
-    ///
-    /// @throws RefusedException if it is malformed
-    static <Q> Q parse(Parser<Q> parser, byte[] message) {
-        try {
-            return parser.parseFrom(message);
-        } catch (InvalidProtocolBufferException e) {
-            throw RefusedException.invalid("message", "cannot be parsed: " + e.getMessage());
-        }
     }
 
     /// Hands the request to the store.
@@ -150,7 +137,7 @@ abstract sealed class SingleRequestCall extends ServerCall.Listener<byte[]> {
 
         @Override
         void start(byte[] message) {
-            task = read.apply(parse(parser, message), this);
+            task = read.apply(Require.parsed(parser, message), this);
         }
 
         @Override
