@@ -30,6 +30,15 @@ tests:
           - exp_labels: {code: DISK_STALLED, severity: critical}
             exp_annotations: {summary: "A write to the disk does not return", runbook: "docs/operating/runbooks.md#ridgelinediskstalled"}
   - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="HOST_SICK"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineHostSick, eval_time: 6m, exp_alerts: []}
+      - alertname: RidgelineHostSick
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {code: HOST_SICK, severity: warning}
+            exp_annotations: {summary: "A host is much slower than its peers, or cut off from them", runbook: "docs/operating/runbooks.md#ridgelinehostsick"}
+  - interval: 1m
     input_series: [{series: 'ridgeline_health_findings{code="DISK_SLOW"}', values: 0x4 1x9}]
     alert_rule_test:
       - {alertname: RidgelineDiskSlow, eval_time: 6m, exp_alerts: []}

@@ -22,6 +22,13 @@ groups:
         annotations:
           summary: A write to the disk does not return
           runbook: docs/operating/runbooks.md#ridgelinediskstalled
+      - alert: RidgelineHostSick
+        expr: ridgeline_health_findings{code="HOST_SICK"} > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: A host is much slower than its peers, or cut off from them
+          runbook: docs/operating/runbooks.md#ridgelinehostsick
       - alert: RidgelineDiskSlow
         expr: ridgeline_health_findings{code="DISK_SLOW"} > 0
         for: 2m

@@ -19,6 +19,7 @@ final class ManagementPort implements AutoCloseable {
                     "/console",
                     "/console/",
                     "/q/health",
+                    "/q/health/group/traffic",
                     "/q/health/live",
                     "/q/health/ready",
                     "/q/health/started",

@@ -52,6 +52,7 @@ class ManagementRoutesTest {
                         "/q/health",
                         "/q/health/live",
                         "/q/health/ready",
+                        "/q/health/group/traffic",
                         "/q/health/started",
                         "/q/health/well",
                         "/q/health-ui",

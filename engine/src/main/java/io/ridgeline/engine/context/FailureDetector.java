@@ -22,6 +22,9 @@ public interface FailureDetector {
     /// {@return whether another node has reported that its last sync was slow or failed}
     boolean isDiskSlow(NodeId node);
 
+    /// {@return whether a node, which may be this one, should leave coordinating to others}
+    boolean isSick(NodeId node);
+
     /// {@return whether the leadership claims of a node are known: it has told all of them, or has
     /// been silent for long enough}
     boolean claimsKnown(NodeId node);

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Preference never deposes a coordinator: failback is a transfer. A partition that an operator has
 /// placed here stays, and a replica with a slow disk gets nothing (H13).
 ///
-/// If the partition is to leave this node, a replica that stays gets it soon (N6).
+/// If the partition is to leave this node, a replica that stays gets it soon (N6). So does a well
+/// replica if this node is sick (U7).
 public final class Failback {
     /// The time between two calls of [#handOverTo] that take effect, in timeouts of a transfer.
     private static final int HANDOVER_INTERVAL_TRANSFERS = 5;
@@ -32,7 +33,11 @@ public final class Failback {
     private boolean followsPreference;
     private long dueAt = Long.MAX_VALUE;
     private @Nullable NodeId candidate;
+
     private long nextHandoverAt;
+
+    /// The earliest time at which a sick node tries again. A transfer that fails holds up writes.
+    private long nextEscapeAt;
 
     /// Starts without effect until [#begin].
     public Failback(
@@ -50,6 +55,7 @@ public final class Failback {
         this.transfer = transfer;
         this.delay = delay;
         this.nextHandoverAt = context.now();
+        this.nextEscapeAt = context.now();
     }
 
     /// The epoch is confirmed.
@@ -67,20 +73,28 @@ public final class Failback {
                         && log.memberships().latest().suspension(context.self()) != null);
     }
 
+    private boolean isUrgent() {
+        return isLeaving() || detector.isSick(context.self());
+    }
+
     /// {@return the replica that should coordinate instead; null if there is none}
     private @Nullable NodeId successor() {
         if (isLeaving()) {
-            return oldestLevel(false);
+            return oldestLevelOrSick();
+        } else if (isUrgent()) {
+            return oldestLevel(false, false);
         } else if (!followsPreference) {
             return null;
         }
-        return replicas.hasLayout() ? preferred() : oldestLevel(true);
+        return replicas.hasLayout() ? preferred() : oldestLevel(true, false);
     }
 
     /// {@return the replica that the layout prefers, if it is another one and has caught up}
     private @Nullable NodeId preferred() {
         Progress progress = replication.of(replicas.placement().nodes().getFirst());
-        return progress != null && isFit(progress) ? progress.node : null;
+        return progress != null && isFit(progress) && !detector.isSick(progress.node)
+                ? progress.node
+                : null;
     }
 
     /// Looks for a successor again, after nodes or their progress have changed.
@@ -92,12 +106,16 @@ public final class Failback {
         if (successor == null) {
             candidate = null;
             dueAt = Long.MAX_VALUE;
-        } else if (!successor.equals(candidate)
-                || (isLeaving() && dueAt - context.now() > context.timings().stepNanos())) {
+        } else if (!successor.equals(candidate) || (isUrgent() && dueAt - urgentAt() > 0)) {
             candidate = successor;
-            dueAt = context.now() + (isLeaving() ? context.timings().stepNanos() : delay.nanos());
+            dueAt = isUrgent() ? urgentAt() : context.now() + delay.nanos();
             context.wakeBy(dueAt);
         }
+    }
+
+    private long urgentAt() {
+        long soon = context.now() + context.timings().stepNanos();
+        return isLeaving() ? soon : Math.max(soon, nextEscapeAt);
     }
 
     /// Starts the transfer once the delay is over.
@@ -116,15 +134,17 @@ public final class Failback {
             review();
             return;
         }
-        if (!isLeaving()) {
+        if (!isUrgent()) {
             delay.increase();
+        } else if (!isLeaving()) {
+            nextEscapeAt = nowNanos + 2 * context.timings().transferNanos();
         }
         start(successor);
     }
 
     /// Gives the partition at once to the oldest replica that has caught up, if there is one.
     public void handOver() {
-        NodeId best = oldestLevel(false);
+        NodeId best = oldestLevelOrSick();
         if (best != null && !transfer.isActive()) {
             start(best);
         }
@@ -150,14 +170,21 @@ public final class Failback {
         transfer.onProgress(replication.of(target));
     }
 
-    private @Nullable NodeId oldestLevel(boolean olderThanSelf) {
+    /// A sick coordinator is better than none.
+    private @Nullable NodeId oldestLevelOrSick() {
+        NodeId well = oldestLevel(false, false);
+        return well != null ? well : oldestLevel(false, true);
+    }
+
+    private @Nullable NodeId oldestLevel(boolean olderThanSelf, boolean mayBeSick) {
         @Nullable Incarnation oldest = olderThanSelf ? context.settings().self() : null;
         @Nullable NodeId found = null;
         for (Progress progress : replication.all()) {
             Incarnation incarnation = detector.incarnationOf(progress.node);
             if (incarnation != null
                     && (oldest == null || incarnation.compareTo(oldest) < 0)
-                    && isFit(progress)) {
+                    && isFit(progress)
+                    && (mayBeSick || !detector.isSick(progress.node))) {
                 oldest = incarnation;
                 found = progress.node;
             }

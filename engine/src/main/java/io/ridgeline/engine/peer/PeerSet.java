@@ -20,6 +20,7 @@ import io.ridgeline.spi.transport.Lane;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ public final class PeerSet implements FailureDetector {
     private Map<PartitionId, PartitionReplica> movedBefore = new HashMap<>();
     private long heartbeatAt = Long.MAX_VALUE;
     private long diskStalledNanos;
+    private Set<NodeId> sick = Set.of();
 
     /// @param replicas a live view of the replicas of the shard
     /// @param clock the time of the shard's current input
@@ -165,8 +167,10 @@ public final class PeerSet implements FailureDetector {
     }
 
     /// The clocks of another node have arrived.
-    public void onClocks(NodeId sender, Clocks clocks) {
-        nodeClock.onPeerWall(sender, clocks.wallMicros());
+    ///
+    /// @param waitedNanos the time since then, in which that wall clock has moved on
+    public void onClocks(NodeId sender, Clocks clocks, long waitedNanos) {
+        nodeClock.onPeerWall(sender, clocks.wallMicros() + waitedNanos / 1_000);
         nodeClock.raise(clocks.latest());
     }
 
@@ -191,6 +195,12 @@ public final class PeerSet implements FailureDetector {
     ///   failed
     public void setDiskStalled(long stalledNanos) {
         diskStalledNanos = stalledNanos;
+    }
+
+    /// Replaces the nodes that should not coordinate.
+    public void setSick(Set<NodeId> nodes) {
+        sick = Set.copyOf(nodes);
+        listener.onContactChanged();
     }
 
     /// {@return the time of the next heartbeat}
@@ -299,6 +309,11 @@ public final class PeerSet implements FailureDetector {
     public boolean isDiskSlow(NodeId node) {
         Peer peer = peers.get(node);
         return peer != null && peer.isDiskSlow();
+    }
+
+    @Override
+    public boolean isSick(NodeId node) {
+        return sick.contains(node);
     }
 
     @Override

@@ -31,6 +31,7 @@ final class CatchUp {
     /// The previous position in the last request.
     private LogPosition requested = LogPosition.NONE;
 
+    private long beganAt;
     private long lastRequestAt;
 
     private boolean waitsForSync;
@@ -56,6 +57,11 @@ final class CatchUp {
         return source != null;
     }
 
+    /// {@return the time for which it has been active; 0 if it is not}
+    long activeNanos() {
+        return isActive() ? context.now() - beganAt : 0;
+    }
+
     /// Begins, unless it is active with this source.
     void begin(NodeId from) {
         begin(List.of(from));
@@ -69,6 +75,7 @@ final class CatchUp {
         if (source != null && sources.contains(source)) {
             return;
         }
+        beganAt = isActive() ? beganAt : context.now();
         NodeId from = sources.getFirst();
         source = from;
         waitsForSync = false;

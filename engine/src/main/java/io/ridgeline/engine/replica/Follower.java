@@ -476,6 +476,11 @@ public final class Follower extends RoleState {
         held.clear();
     }
 
+    @Override
+    public boolean isBehind() {
+        return isVoter && catchUp.activeNanos() > 2 * host.timings().detectorNanos();
+    }
+
     /// Catches up at once, and without a rate limit.
     public void hurry() {
         catchUp.hurry();

@@ -178,6 +178,11 @@ public abstract sealed class RoleState permits Follower, Candidate, Coordinator,
         return true;
     }
 
+    /// {@return whether this replica votes, but has been catching up for seconds}
+    public boolean isBehind() {
+        return false;
+    }
+
     /// {@return the number of writes that are ordered but not confirmed}
     int pendingWrites() {
         return 0;

@@ -114,16 +114,20 @@ final class TakeoverTimer {
         return context.random().nextLong(Math.max(1, nanos));
     }
 
-    /// The number of live members that are older than this one (R-CO-2).
+    /// The number of live members that come first: the well ones before the sick ones (U8), and
+    /// then the older ones (R-CO-2).
     private int rank() {
         Incarnation self = context.settings().self();
+        boolean isSick = detector.isSick(self.node());
         int rank = 0;
         for (NodeId member : replicas.nodes()) {
             Incarnation incarnation = detector.incarnationOf(member);
             if (incarnation != null
                     && !member.equals(self.node())
                     && detector.isAlive(member)
-                    && incarnation.compareTo(self) < 0) {
+                    && (detector.isSick(member) == isSick
+                            ? incarnation.compareTo(self) < 0
+                            : isSick)) {
                 rank++;
             }
         }

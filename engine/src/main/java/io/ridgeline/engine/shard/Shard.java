@@ -43,6 +43,7 @@ import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -194,6 +195,11 @@ public final class Shard {
     ///
     /// @param frame must not change afterwards
     public void onMessage(NodeId from, ByteBuffer frame, long nowNanos) {
+        onMessage(from, frame, 0, nowNanos);
+    }
+
+    /// Does the same for a frame that has waited for the shard, as during a slow sync.
+    public void onMessage(NodeId from, ByteBuffer frame, long waitedNanos, long nowNanos) {
         scheduler.setNow(nowNanos);
         try {
             FrameReader messages = new FrameReader(frame);
@@ -208,14 +214,14 @@ public final class Shard {
                 return;
             }
             for (Message message = messages.next(); message != null; message = messages.next()) {
-                dispatch(sender, message);
+                dispatch(sender, message, waitedNanos);
             }
         } catch (MalformedDataException e) {
             recordRefused(from, "frame", String.valueOf(e.getMessage()));
         }
     }
 
-    private void dispatch(Incarnation sender, Message message) {
+    private void dispatch(Incarnation sender, Message message, long waitedNanos) {
         switch (message) {
             case PartitionMessage between -> {
                 if (between instanceof PollAnswer answer) {
@@ -234,7 +240,7 @@ public final class Shard {
             case NodeMessage.ExecuteAnswer answer -> forwarding.onAnswer(sender, answer);
             case NodeMessage.ReadIndexForward forward -> forwarding.onForward(sender, forward);
             case NodeMessage.ReadIndexAnswer answer -> forwarding.onAnswer(sender, answer);
-            case NodeMessage.Clocks clocks -> peers.onClocks(sender.node(), clocks);
+            case NodeMessage.Clocks clocks -> peers.onClocks(sender.node(), clocks, waitedNanos);
             case NodeMessage.CloseRequest(long time) -> closedTimes.onRequest(sender.node(), time);
             case NodeMessage.CloseAnswer answer -> closedTimes.onAnswer(answer);
             case NodeMessage.OutdatedIncarnation(long newest) -> lifecycle.onOutdated(newest);
@@ -256,6 +262,13 @@ public final class Shard {
     public void onDisconnected(NodeId peer, long nowNanos) {
         scheduler.setNow(nowNanos);
         peers.onDisconnected(peer);
+    }
+
+    /// These nodes should not coordinate from now on. If this node is one of them, it hands its
+    /// partitions over to replicas that are not.
+    public void onSickNodes(Set<NodeId> nodes, long nowNanos) {
+        scheduler.setNow(nowNanos);
+        peers.setSick(nodes);
     }
 
     private final class LocalExecutor implements RequestExecutor {
@@ -516,6 +529,11 @@ public final class Shard {
         }
         ReplicaLog log = hosted.replica.log();
         return log.promises().history() != history || !log.erasures().areDestroyedUpTo(lastIndex);
+    }
+
+    /// {@return whether a replica that votes has been catching up for seconds}
+    public boolean isBehind() {
+        return replicas.opened().stream().anyMatch(replica -> replica.role().isBehind());
     }
 
     /// {@return whether a log here has a confirmed erasure}

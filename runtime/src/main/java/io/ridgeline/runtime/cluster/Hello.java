@@ -40,6 +40,9 @@ public record Hello(
     /// The feature of nodes that exchange users.
     private static final int USERS = 1;
 
+    /// The feature of nodes that answer probes of their health.
+    private static final int HEALTH = 2;
+
     Hello withRun(Incarnation next) {
         return new Hello(next, clientAddress, versions, founding, record, layout);
     }
@@ -74,7 +77,7 @@ public record Hello(
         out.varint(versions.max());
         out.u64(receiverStart);
         out.sized(layout == null ? ByteBuffer.allocate(0) : layout.encode());
-        out.varint(USERS);
+        out.varint(USERS | HEALTH);
         return out.finish();
     }
 
@@ -100,6 +103,17 @@ public record Hello(
     ///
     /// @throws MalformedDataException if the message is not a hello
     public static boolean exchangesUsers(ByteBuffer message) {
+        return hasFeature(message, USERS);
+    }
+
+    /// {@return whether the sender answers probes of its health}
+    ///
+    /// @throws MalformedDataException if the message is not a hello
+    static boolean answersProbes(ByteBuffer message) {
+        return hasFeature(message, HEALTH);
+    }
+
+    private static boolean hasFeature(ByteBuffer message, int feature) {
         ByteReader in = readerAtVersions(message);
         versions(in);
         if (in.remaining() <= Long.BYTES) {
@@ -107,7 +121,7 @@ public record Hello(
         }
         in.skip(Long.BYTES);
         in.skip(in.count(1));
-        return in.remaining() > 0 && (in.varint() & USERS) != 0;
+        return in.remaining() > 0 && (in.varint() & feature) != 0;
     }
 
     private static ByteReader readerAtVersions(ByteBuffer message) {

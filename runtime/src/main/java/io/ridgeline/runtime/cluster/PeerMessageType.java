@@ -34,7 +34,9 @@ public enum PeerMessageType {
     HTTP_MEMBER(0x4D),
 
     /// A request for a node's progress with erasures, or its answer.
-    ERASURES(0x45);
+    ERASURES(0x45),
+    /// A probe of a host's health, or its echo.
+    HEALTH(0x50);
 
     private static final @Nullable PeerMessageType[] BY_BYTE = new PeerMessageType[256];
 

@@ -56,6 +56,9 @@ public final class Peers {
     private final SortedMap<NodeId, ProtocolVersions> incompatibleVersions =
             new ConcurrentSkipListMap<>();
 
+    /// The nodes whose latest hello says that they answer probes of their health.
+    private final Set<NodeId> probed = ConcurrentHashMap.newKeySet();
+
     private Hello own;
     private List<NodeId> otherMembers = List.of();
     private @Nullable ConfigurationException rejection;
@@ -83,6 +86,7 @@ public final class Peers {
         conflicts.keySet().retainAll(otherMembers);
         incompatibleVersions.keySet().retainAll(otherMembers);
         otherClusterNodes.retainAll(otherMembers);
+        probed.retainAll(otherMembers);
     }
 
     /// Registers an action for each start time that this node hears of. Runs on a thread of its
@@ -212,6 +216,7 @@ public final class Peers {
         if (ownVersions.shared(versions).isPresent()) {
             onOwnStartHeard(Hello.receiverStart(message));
             onHello(from, Hello.decode(message));
+            boolean _ = Hello.answersProbes(message) ? probed.add(from) : probed.remove(from);
         } else {
             onIncompatibleVersions(from, versions);
         }
@@ -419,6 +424,13 @@ public final class Peers {
     /// {@return whether a node has sent a hello that fits this node}
     public synchronized boolean isCompatible(NodeId node) {
         return hellos.containsKey(node) && !conflicts.containsKey(node);
+    }
+
+    /// {@return the other members that answer probes of their health}
+    public synchronized List<NodeId> probed() {
+        return otherMembers.stream()
+                .filter(node -> probed.contains(node) && isCompatible(node) && !isRemoved(node))
+                .toList();
     }
 
     /// {@return the address at which clients reach a node, as host:port; empty if unknown}

@@ -37,6 +37,7 @@ final class ConfigValidator {
         check(config.limits());
         check(config.quorum());
         check(config.timings());
+        duration("health.slow", config.health().slow());
         check(config.faultTolerance(), config.timings());
         config.upgrade().finishAfter().ifPresent(ConfigValidator::checkFinishAfter);
         autoOrNumber("reads.threads", config.reads().threads(), 256);

@@ -111,6 +111,9 @@ public interface RidgelineConfig {
     /// Timeouts and intervals.
     Timings timings();
 
+    /// The handling of a host that is much slower than its peers.
+    Health health();
+
     /// Upgrades to a release with a newer version of the logs.
     Upgrade upgrade();
 
@@ -441,6 +444,19 @@ public interface RidgelineConfig {
         /// How long a storage, a transport or a quorum policy may take to start.
         @WithDefault("1m")
         Duration pluginStart();
+    }
+
+    /// The handling of a host that is much slower than its peers.
+    interface Health {
+        /// Whether a sick node hands its partitions over and sends its callers to other nodes. If
+        /// not, it only reports the finding `HOST_SICK`.
+        @WithDefault("true")
+        boolean handOver();
+
+        /// Syncs that are faster than this never make a host sick, nor do messages that are late by
+        /// less than twice this time.
+        @WithDefault("40ms")
+        Duration slow();
     }
 
     /// Upgrades to a release with a newer version of the logs.

@@ -122,6 +122,11 @@ public final class GroupService {
         leader.loop().start();
     }
 
+    /// Ends the calls of the present members, which join again elsewhere.
+    public void endMembers(Refusal reason) {
+        members.endAll(reason);
+    }
+
     /// Ends the calls of all members, and waits a moment until the leader has stored their
     /// progress.
     public void stop() {

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.layout;
 
+import io.ridgeline.api.v1.GetRoutingRequest;
 import io.ridgeline.api.v1.GetRoutingResponse;
 import io.ridgeline.api.v1.NodeAddress;
 import io.ridgeline.api.v1.PartitionReplicas;
@@ -19,18 +20,28 @@ public final class Routing {
     private Routing() {}
 
     /// {@return the routing as this node knows it}
-    public static GetRoutingResponse describe(NodeContext context) {
+    ///
+    /// @param isSick whether callers should leave this node
+    public static GetRoutingResponse describe(
+            GetRoutingRequest request, NodeContext context, boolean isSick) {
+        GetRoutingResponse.Builder response =
+                request.getHealthOnly() ? GetRoutingResponse.newBuilder() : describe(context);
+        return response.setSick(isSick).build();
+    }
+
+    private static GetRoutingResponse.Builder describe(NodeContext context) {
         // A child that begins meanwhile would be listed without its slots.
         while (true) {
             Collection<Partition> begun = context.partitions().all();
-            GetRoutingResponse response = describe(context, begun);
+            GetRoutingResponse.Builder response = describe(context, begun);
             if (context.partitions().all().size() == begun.size()) {
                 return response;
             }
         }
     }
 
-    private static GetRoutingResponse describe(NodeContext context, Collection<Partition> begun) {
+    private static GetRoutingResponse.Builder describe(
+            NodeContext context, Collection<Partition> begun) {
         PartitionTable table = context.partitions();
         GetRoutingResponse.Builder response = GetRoutingResponse.newBuilder();
         int first = 0;
@@ -62,6 +73,6 @@ public final class Routing {
                             .setNode(each.name())
                             .setAddress(context.addresses().of(each)));
         }
-        return response.build();
+        return response;
     }
 }

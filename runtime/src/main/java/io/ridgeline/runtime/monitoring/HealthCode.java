@@ -15,9 +15,12 @@ enum HealthCode {
     STUCK_EVENTS(
             true,
             "Run 'ridgeline partition list' to find the replicas that lag, and check their disks and connections."),
+    HOST_SICK(
+            false,
+            "Check the disk, the network and the neighbours of this host, or replace it. The finding ends by itself once the host is well."),
     DISK_SLOW(
             false,
-            "Move its coordinators away with 'ridgeline partition transfer --from NODE --to NODE', then check or replace the disk."),
+            "Move any coordinators that it still has away with 'ridgeline partition transfer --from NODE --to NODE', then check or replace the disk."),
     DISK_FILLING(false, "Enlarge the disk, or move replicas away with 'ridgeline node add'."),
     NODE_UNREACHABLE(
             false,

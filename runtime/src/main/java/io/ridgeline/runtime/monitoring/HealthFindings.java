@@ -3,6 +3,10 @@ package io.ridgeline.runtime.monitoring;
 import io.ridgeline.api.v1.DiskDetails;
 import io.ridgeline.api.v1.HealthFinding;
 import io.ridgeline.api.v1.PeerDetails;
+import io.ridgeline.engine.health.Diagnosis;
+
+import io.ridgeline.runtime.health.DiagnosisText;
+import io.ridgeline.runtime.health.HostHealth;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.subscribe.SubscriberProgress;
 import io.ridgeline.runtime.time.NodeTime;
@@ -49,6 +53,27 @@ final class HealthFindings {
 
     private List<Integer> partitionsOf(HealthCode code, String node, String message) {
         return partitions.computeIfAbsent(code.finding(node, message), _ -> new ArrayList<>());
+    }
+
+    /// @param coordinated the number of partitions that this node still coordinates
+    void checkHost(HostHealth health, long coordinated) {
+        Diagnosis diagnosis = health.diagnosis();
+        if (!diagnosis.state().isSick()) {
+            return;
+        }
+        String remedy;
+        if (!health.handsOver()) {
+            remedy = "nothing was moved, because ridgeline.health.hand-over is false";
+        } else if (!health.isAvoided()) {
+            remedy = "nothing can be moved, because no other node is well";
+        } else if (coordinated == 0) {
+            remedy = "other nodes coordinate all its partitions, and its callers were sent to them";
+        } else {
+            remedy =
+                    "its callers were sent to other nodes, but no well replica has taken over %d of its partitions yet"
+                            .formatted(coordinated);
+        }
+        add(HealthCode.HOST_SICK, DiagnosisText.evidence(diagnosis) + "; " + remedy);
     }
 
     void checkDisk(DiskDetails disk, Duration slowSync) {

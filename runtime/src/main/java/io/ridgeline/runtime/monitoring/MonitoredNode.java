@@ -5,6 +5,7 @@ import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.group.GroupService;
+import io.ridgeline.runtime.health.HostHealth;
 import io.ridgeline.runtime.memory.MemoryBudget;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.schema.SchemaValidator;
@@ -30,6 +31,7 @@ public record MonitoredNode(
         Subscriptions subscriptions,
         SchemaValidator validator,
         GroupService groups,
+        HostHealth health,
         LongSupplier lastBackupMillis) {
 
     @Nullable RunningNode running() {

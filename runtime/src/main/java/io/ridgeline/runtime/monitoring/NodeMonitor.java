@@ -169,6 +169,11 @@ public final class NodeMonitor {
             partition.check(findings);
         }
         Map<String, Lag> subscribers = subscribers(now);
+        findings.checkHost(
+                node.health(),
+                running.partitions().all().stream()
+                        .filter(each -> each.published().role() == Role.COORDINATING)
+                        .count());
         findings.checkDisk(next.getDisk(), config.slowSync());
         findings.checkPeers(next.getPeersList());
         findings.checkOrder(node.context().time());

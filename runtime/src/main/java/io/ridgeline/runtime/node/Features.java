@@ -12,12 +12,14 @@ import io.ridgeline.runtime.command.ShardCommands;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.group.GroupService;
+import io.ridgeline.runtime.health.HostHealth;
 import io.ridgeline.runtime.layout.LayoutCalls;
 import io.ridgeline.runtime.memory.MemoryBudget;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSettings;
+import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.remote.RemoteSettings;
 import io.ridgeline.runtime.repair.RepairCalls;
@@ -52,7 +54,8 @@ public record Features(
         Scrubber scrubber,
         LayoutCalls layouts,
         BackupCalls backups,
-        GroupService groups) {
+        GroupService groups,
+        HostHealth health) {
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(10);
 
     /// @param versions the versions that another node speaks; empty if unknown
@@ -81,6 +84,10 @@ public record Features(
                 new SchemaRegistry(context, reads, config.schema().validation(), appendMemory);
         ShardCommands commands = new ShardCommands(context, COMMAND_TIMEOUT);
         BlockingCalls monitoringQueries = new BlockingCalls("monitoring queries", 64);
+        Subscriptions subscriptions = new Subscriptions(context, reads.executor(), settings);
+        GroupService groups =
+                new GroupService(
+                        context, reads, memory.share(MemoryUse.GROUPS), config.groups().history());
         return new Features(
                 context,
                 memory,
@@ -89,7 +96,7 @@ public record Features(
                 monitoringQueries,
                 new UserReplica(context, access),
                 reads,
-                new Subscriptions(context, reads.executor(), settings),
+                subscriptions,
                 schemas,
                 new AppendService(
                         context, config, remotes, unread, schemas.validator(), appendMemory),
@@ -98,8 +105,14 @@ public record Features(
                 new Scrubber(config.scrub().rate().asLongValue(), config.scrub().pause()),
                 new LayoutCalls(context, monitoringQueries),
                 new BackupCalls(context, reads, commands),
-                new GroupService(
-                        context, reads, memory.share(MemoryUse.GROUPS), config.groups().history()));
+                groups,
+                new HostHealth(
+                        context,
+                        config.health(),
+                        reason -> {
+                            subscriptions.endAll(reason);
+                            groups.endMembers(reason);
+                        }));
     }
 
     /// Adds a partition of clients, before its loop serves it.
@@ -121,6 +134,6 @@ public record Features(
         context.threads().stopTimers();
         users.close();
         reads.stop();
-        subscriptions.stop();
+        subscriptions.endAll(Refusal.stopping());
     }
 }

@@ -127,6 +127,7 @@ public final class Node {
                 features.subscriptions(),
                 features.schemas().validator(),
                 features.groups(),
+                features.health(),
                 features.backups()::lastBackupMillis);
     }
 

@@ -179,6 +179,7 @@ final class NodeStartup {
                         peers,
                         messages,
                         features.users(),
+                        features.health(),
                         features.memory().share(MemoryUse.PEER_MESSAGES));
         features.users().start(() -> topology.view().members().stream().map(Member::node).toList());
         transport.start(dispatcher);
@@ -202,6 +203,7 @@ final class NodeStartup {
         dispatcher.attach(loops, opened);
         loops.forEach(ShardLoop::start);
         loops.forEach(ShardLoop::awaitStart);
+        features.health().start(loops, peers::probed);
         time.waiters()
                 .attach(wanted ->
                         loops.forEach(loop ->

@@ -7,6 +7,7 @@ import io.ridgeline.runtime.cluster.Hello;
 import io.ridgeline.runtime.cluster.PeerMessageType;
 import io.ridgeline.runtime.cluster.Peers;
 import io.ridgeline.runtime.context.PeerMessages;
+import io.ridgeline.runtime.health.HostHealth;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
@@ -39,6 +40,7 @@ final class PeerMessageDispatcher implements MessageHandler {
     private final PeerMessages features;
     private final UserReplica users;
     private final MemoryShare memory;
+    private final HostHealth health;
     private final Map<NodeId, MalformedMessages> malformed = new HashMap<>();
     private final SortedSet<NodeId> connected = new TreeSet<>();
     private volatile List<ShardLoop> loops = List.of();
@@ -58,7 +60,12 @@ final class PeerMessageDispatcher implements MessageHandler {
 
     /// @param memory the memory for messages that wait for their shard
     PeerMessageDispatcher(
-            Peers peers, PeerMessages features, UserReplica users, MemoryShare memory) {
+            Peers peers,
+            PeerMessages features,
+            UserReplica users,
+            HostHealth health,
+            MemoryShare memory) {
+        this.health = health;
         this.users = users;
         this.features = features;
         this.peers = peers;
@@ -157,20 +164,22 @@ final class PeerMessageDispatcher implements MessageHandler {
         if (!memory.tryTake(length)) {
             return;
         }
-        running.get(bucket)
-                .submitOrRun(
-                        new ShardInput() {
-                            @Override
-                            public void apply(Shard shard, long nowNanos) {
-                                memory.release(length);
-                                shard.onMessage(from, message, nowNanos);
-                            }
+        long arrivedAt = System.nanoTime();
+        ShardLoop loop = running.get(bucket);
+        loop.activity().addNetworkBytes(length);
+        loop.submitOrRun(
+                new ShardInput() {
+                    @Override
+                    public void apply(Shard shard, long nowNanos) {
+                        memory.release(length);
+                        shard.onMessage(from, message, Math.max(0, nowNanos - arrivedAt), nowNanos);
+                    }
 
-                            @Override
-                            public int bytes() {
-                                return length;
-                            }
-                        });
+                    @Override
+                    public int bytes() {
+                        return length;
+                    }
+                });
     }
 
     @Override
@@ -190,6 +199,7 @@ final class PeerMessageDispatcher implements MessageHandler {
     @Override
     public void onDisconnected(NodeId peer) {
         users.onDisconnected(peer);
+        health.onDisconnected(peer);
         synchronized (connected) {
             connected.remove(peer);
             loops.forEach(loop -> loop.submit((shard, now) -> shard.onDisconnected(peer, now)));

@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.ridgeline.api.v1.Error;
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.Collections;
@@ -63,6 +64,13 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
     /// {@return the error for requests that arrive while the node shuts down}
     public static Refusal stopping() {
         return of(ErrorCode.NOT_READY, "the node is stopping");
+    }
+
+    /// {@return the error that sends a long call away from a node that is sick or behind}
+    public static Refusal unfit(NodeId node, String evidence) {
+        return of(
+                ErrorCode.NOT_READY,
+                "node %s is not well: %s; continue at another node".formatted(node, evidence));
     }
 
     /// {@return the error for a request that exceeds a limit}

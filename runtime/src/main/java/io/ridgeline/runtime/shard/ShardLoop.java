@@ -46,6 +46,7 @@ public final class ShardLoop implements Ports {
     private static final int TURN_BYTES_MAX = 4 << 20;
     private static final long MAINTENANCE_INTERVAL_NANOS = 50_000_000;
     private static final long IDLE_BEFORE_MAINTENANCE_NANOS = 25_000_000;
+    private static final long LAG_INTERVAL_NANOS = 500_000_000;
     private static final long SLEEP_NANOS_MAX = 1_000_000_000;
 
     /// A thread that wakes up this late was paused, as by garbage collection. The engine must not
@@ -74,6 +75,7 @@ public final class ShardLoop implements Ports {
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Thread thread;
     private final WriteTraces traces;
+    private final LoopActivity activity = new LoopActivity();
     private final InlineExecutionPolicy inlinePolicy = new InlineExecutionPolicy();
 
     // The following fields belong to the thread that holds the shard, as defined by the mailbox.
@@ -93,6 +95,7 @@ public final class ShardLoop implements Ports {
     private long wakeAt;
 
     private long diskUsedAt;
+    private long lagCheckedAt = System.nanoTime();
     private long bytesInUse;
     private @Nullable Throwable inlineFailure;
     private volatile @Nullable Throwable failure;
@@ -258,6 +261,11 @@ public final class ShardLoop implements Ports {
         return traces;
     }
 
+    /// {@return the syncs and the traffic, for any thread}
+    public LoopActivity activity() {
+        return activity;
+    }
+
     /// {@return whether the events are stored on another machine}
     public boolean isStorageRemote() {
         return bucket.isRemote();
@@ -375,6 +383,7 @@ public final class ShardLoop implements Ports {
         boolean timer = shard.nextTimerNanos() - startedAt <= 0;
         if (timer) {
             shard.onTimer(startedAt);
+            checkLag(startedAt);
         }
         if (inputs > 0 || timer) {
             finishTurn(startedAt, appends, bytes);
@@ -384,6 +393,13 @@ public final class ShardLoop implements Ports {
         }
         if (mailbox.isEmpty()) {
             sleep();
+        }
+    }
+
+    private void checkLag(long now) {
+        if (now - lagCheckedAt >= LAG_INTERVAL_NANOS) {
+            lagCheckedAt = now;
+            activity.setBehind(shard.isBehind());
         }
     }
 
@@ -417,6 +433,7 @@ public final class ShardLoop implements Ports {
             if (!partitions.hasNewChild()) {
                 runAll(answers);
             }
+            activity.addDiskBytes(bytes);
             sync();
             maintenanceDue = true;
         }
@@ -451,13 +468,16 @@ public final class ShardLoop implements Ports {
 
     private void sync() {
         long startedAt = System.nanoTime();
+        activity.beginSync(startedAt);
         try {
             bucket.sync();
         } catch (StorageException e) {
+            activity.endSync(System.nanoTime());
             onStorageFailed(e);
             return;
         }
         long now = System.nanoTime();
+        activity.endSync(now);
         diskUsedAt = now;
         turnTimes.syncedAt = now;
         inlinePolicy.onSynced(now - startedAt);
@@ -531,6 +551,10 @@ public final class ShardLoop implements Ports {
 
     @Override
     public boolean send(NodeId to, Lane lane, ByteBuffer message) {
+        activity.addNetworkBytes(message.remaining());
+        if (lane == Lane.BULK) {
+            activity.addDiskBytes(message.remaining());
+        }
         return transport.send(to, lane, message);
     }
 

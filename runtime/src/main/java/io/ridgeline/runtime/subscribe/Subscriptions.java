@@ -136,8 +136,8 @@ public final class Subscriptions {
         return notifier;
     }
 
-    /// Ends all subscriptions, once the node has begun to stop.
-    public void stop() {
-        subscriptions.keySet().forEach(each -> each.task().end(Refusal.stopping()));
+    /// Ends the subscriptions that are open.
+    public void endAll(Refusal reason) {
+        subscriptions.keySet().forEach(each -> each.task().end(reason));
     }
 }

@@ -9,6 +9,7 @@ import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.event.EventIds;
 import io.ridgeline.runtime.context.RunningNode;
+import io.ridgeline.runtime.health.HostHealth;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -17,6 +18,7 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.topology.Member;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -30,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every node accepts every call, but clients look for exactly one leader. That is the node that
 /// coordinates the most partitions, which spares appends a hop. If coordinators are spread, it is
-/// the node that is asked, which spreads clients as evenly as they choose their seeds.
+/// the node that is asked, which spreads clients as evenly as they choose their seeds. Sick nodes
+/// are listed as not alive.
 public final class Gossip {
     private static final long TICKS_PER_MILLI = 10_000;
 
@@ -44,7 +47,8 @@ public final class Gossip {
             throw new RefusedException(node.isStopping() ? Refusal.stopping() : Refusal.starting());
         }
         NodeId self = running.self().node();
-        NodeId leader = leaderOf(running);
+        HostHealth health = node.features().health();
+        NodeId leader = leaderOf(running, health);
         if (leader == null) {
             throw RefusedException.of(
                     ErrorCode.QUORUM_UNAVAILABLE,
@@ -67,7 +71,10 @@ public final class Gossip {
                                         each.equals(leader)
                                                 ? VNodeState.Leader
                                                 : VNodeState.Follower)
-                                .setIsAlive(isSelf || running.isConnected(each))
+                                .setIsAlive(
+                                        each.equals(leader)
+                                                || ((isSelf || running.isConnected(each))
+                                                        && !health.isAvoided(each)))
                                 .setHttpEndPoint(address));
             }
         }
@@ -75,7 +82,7 @@ public final class Gossip {
     }
 
     /// {@return the leader; null if this node has no way to write, but others may have}
-    private static @Nullable NodeId leaderOf(RunningNode running) {
+    private static @Nullable NodeId leaderOf(RunningNode running, HostHealth health) {
         NodeId self = running.self().node();
         Set<NodeId> reachable =
                 running.reachableMembers().stream().map(Member::node).collect(Collectors.toSet());
@@ -84,13 +91,23 @@ public final class Gossip {
             NodeId coordinator = partition.coordinator();
             if (coordinator != null
                     && reachable.contains(coordinator)
+                    && !health.isAvoided(coordinator)
                     && (!coordinator.equals(self) || hasQuorum(partition, reachable))) {
                 coordinated.merge(coordinator, 1, Integer::sum);
             }
         }
         if (coordinated.isEmpty()) {
-            // With a majority, a takeover is under way.
-            return reachable.size() > running.members().size() / 2 ? self : null;
+            // With a majority, a takeover or a handover is under way.
+            if (reachable.size() <= running.members().size() / 2) {
+                return null;
+            }
+            return !health.isAvoided()
+                    ? self
+                    : reachable.stream()
+                            .filter(each -> !health.isAvoided(each))
+                            .filter(each -> !running.clientAddress(each).isEmpty())
+                            .min(Comparator.naturalOrder())
+                            .orElse(self);
         }
         Map.Entry<NodeId, Integer> most =
                 Collections.max(coordinated.entrySet(), Map.Entry.comparingByValue());

@@ -85,10 +85,15 @@ public final class Members {
         }
     }
 
+    /// Ends the calls that are open.
+    public void endAll(Refusal reason) {
+        bySession.values().forEach(member -> member.end(reason));
+    }
+
     /// Ends all calls, because the node is stopping. Blocks for a moment, until the leader knows.
     public void stop() {
         isStopping = true;
-        bySession.values().forEach(member -> member.end(Refusal.stopping()));
+        endAll(Refusal.stopping());
         CompletableFuture.allOf(
                         bySession.values().stream()
                                 .map(MemberCall::done)

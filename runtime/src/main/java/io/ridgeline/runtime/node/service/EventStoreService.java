@@ -21,6 +21,7 @@ import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.ReportProgressRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.health.HostHealth;
 import io.ridgeline.runtime.layout.Routing;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.read.scan.ScanRequest;
@@ -42,10 +43,12 @@ public final class EventStoreService implements BindableService {
 
     private final Stores stores;
     private final NodeContext context;
+    private final HostHealth health;
 
     EventStoreService(Node node, Stores stores) {
         this.stores = stores;
         context = node.features().context();
+        health = node.features().health();
     }
 
     @Override
@@ -93,7 +96,9 @@ public final class EventStoreService implements BindableService {
                         stores.reads().shortReads(call, headers.containsKey(LOCAL_ONLY)));
         definition.bind(
                 EventStoreGrpc.getGetRoutingMethod(),
-                immediate(GetRoutingRequest.parser(), _ -> Routing.describe(context)));
+                immediate(
+                        GetRoutingRequest.parser(),
+                        request -> Routing.describe(request, context, health.isAvoided())));
         definition.bind(
                 EventStoreGrpc.getReportProgressMethod(),
                 immediate(ReportProgressRequest.parser(), stores.subscriptions()::onProgress));

@@ -14,10 +14,11 @@ import jakarta.inject.Singleton;
 import java.util.Set;
 
 /// Protects the management port with the same users as the API. Only the checks that orchestrators
-/// need are open to everyone.
+/// and load balancers need are open to everyone.
 @Singleton
 final class ManagementAccess {
-    private static final Set<String> OPEN_TO_EVERYONE = Set.of("/q/health/live", "/q/health/ready");
+    private static final Set<String> OPEN_TO_EVERYONE =
+            Set.of("/q/health/live", "/q/health/ready", "/q/health/group/traffic");
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
     private static final int UNAVAILABLE = 503;

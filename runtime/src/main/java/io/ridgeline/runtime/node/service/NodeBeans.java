@@ -2,6 +2,7 @@ package io.ridgeline.runtime.node.service;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.opentelemetry.api.trace.Tracer;
+import io.quarkus.grpc.runtime.GrpcServerRecorder;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
@@ -9,6 +10,7 @@ import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.OpenCalls;
 import io.ridgeline.runtime.access.audit.AuditLog;
 import io.ridgeline.runtime.config.NodeConfiguration;
+import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.erasure.ErasureService;
 import io.ridgeline.runtime.memory.MemoryBudget;
 import io.ridgeline.runtime.memory.MemoryUse;
@@ -28,6 +30,7 @@ import io.smallrye.config.SmallRyeConfig;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
+import java.net.BindException;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jboss.logging.Logger;
 
@@ -172,6 +175,7 @@ final class NodeBeans {
             AccessControl access,
             RetentionService retention,
             ErasureService erasures) {
+        requireGrpcServer(node.configuration().values());
         diagnostics.start();
         node.configuration().warnings().forEach(LOG::warn);
 
@@ -182,6 +186,16 @@ final class NodeBeans {
         erasures.start();
         // Uses another thread, since that of the transport may report the failure.
         node.onFailure(failure -> Threads.start("shutdown", () -> shutDown(node, failure)));
+    }
+
+    /// Quarkus only logs an error if the port was taken a moment ago.
+    private static void requireGrpcServer(RidgelineConfig config) {
+        if (GrpcServerRecorder.getVerticleCount() == 0) {
+            throw new IllegalStateException(
+                    new BindException(
+                            "cannot listen on %s:%d; the log has the cause; check --host and --port"
+                                    .formatted(config.host(), config.port())));
+        }
     }
 
     private static void shutDown(Node node, RuntimeException failure) {

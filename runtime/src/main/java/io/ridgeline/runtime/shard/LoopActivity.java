@@ -1,0 +1,63 @@
+package io.ridgeline.runtime.shard;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+
+/// The syncs, the traffic and the lag of a [ShardLoop], which another thread collects. That thread
+/// never waits for the loop.
+public final class LoopActivity {
+    private final AtomicLong diskBytes = new AtomicLong();
+    private final AtomicLong networkBytes = new AtomicLong();
+    private volatile LongConsumer onSynced = _ -> {};
+    private volatile boolean isBehind;
+    private volatile boolean isSyncing;
+    private volatile long syncStartedAt;
+
+    /// Sets the only receiver of the durations of syncs. It is called on the loop's thread.
+    public void setSyncListener(LongConsumer listener) {
+        onSynced = listener;
+    }
+
+    void beginSync(long nowNanos) {
+        syncStartedAt = nowNanos;
+        isSyncing = true;
+    }
+
+    void endSync(long nowNanos) {
+        isSyncing = false;
+        onSynced.accept(nowNanos - syncStartedAt);
+    }
+
+    void setBehind(boolean value) {
+        isBehind = value;
+    }
+
+    /// {@return whether a replica has been catching up for seconds}
+    public boolean isBehind() {
+        return isBehind;
+    }
+
+    void addDiskBytes(long bytes) {
+        diskBytes.addAndGet(bytes);
+    }
+
+    /// Counts a message to or from another node.
+    public void addNetworkBytes(long bytes) {
+        networkBytes.addAndGet(bytes);
+    }
+
+    /// {@return the duration of the running sync so far; 0 if there is none}
+    public long runningSyncNanos(long nowNanos) {
+        return isSyncing ? Math.max(0, nowNanos - syncStartedAt) : 0;
+    }
+
+    /// {@return the bytes that were written, or read for other replicas, since the last call}
+    public long takeDiskBytes() {
+        return diskBytes.getAndSet(0);
+    }
+
+    /// {@return the bytes that were exchanged with other nodes since the last call}
+    public long takeNetworkBytes() {
+        return networkBytes.getAndSet(0);
+    }
+}
