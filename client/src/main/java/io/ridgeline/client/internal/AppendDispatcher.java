@@ -131,7 +131,7 @@ public final class AppendDispatcher {
             meet();
             return;
         }
-        Node node = nodes.forSlot(pending.slot, now);
+        Node node = nodes.forSlot(pending.slot, pending.attempts, now);
         if (node == null) {
             Failure hopeless = nodes.hopeless(options.failFast());
             if (hopeless != null) {
@@ -297,7 +297,9 @@ public final class AppendDispatcher {
         }
         nodes.avoid(node);
         rerouteFrom(node);
-        // One delay for all keeps their order.
+        // One delay for all keeps their order, also with those that have waited behind them.
+        sent.forEach(it -> again.addAll(order.leave(it)));
+        unsent.forEach(it -> again.addAll(order.leave(it)));
         long now = System.nanoTime();
         Failure hopeless = nodes.hopeless(options.failFast());
         if (nodes.any(now) != null) {
@@ -307,8 +309,6 @@ public final class AppendDispatcher {
         } else {
             later(again, nodes.nanosUntilUsable(now));
         }
-        sent.forEach(this::leave);
-        unsent.forEach(this::leave);
     }
 
     /// Routes the append to the coordinator that a refusal names.
@@ -342,7 +342,7 @@ public final class AppendDispatcher {
                 now,
                 TimeUnit.MILLISECONDS.toNanos(millis));
         refresher.refreshIfDue();
-        return nodes.forSlot(pending.slot, now) != null;
+        return nodes.forSlot(pending.slot, pending.attempts, now) != null;
     }
 
     /// Learns the coordinator of a partition from an answer.

@@ -64,7 +64,7 @@ final class AppendPipeline {
         this.node = node;
         this.loop = loop;
         this.dispatcher = dispatcher;
-        node.calls.addPipeline(() -> !queue.isEmpty() || !unanswered.isEmpty());
+        node.calls.addPipeline(() -> unanswered.isEmpty() ? queue.peek() : unanswered.peek());
     }
 
     void enqueue(PendingAppend pending) {

@@ -246,11 +246,14 @@ final class MultiNodeFeed implements Feed {
     }
 
     private List<Node> usable(List<Node> candidates, int partition, long now) {
-        return candidates.stream()
-                .filter(node -> node.isUsable(now))
-                .filter(node -> !rests(new Refuser(node, null), now))
-                .filter(node -> !rests(new Refuser(node, partition), now))
-                .toList();
+        List<Node> usable =
+                candidates.stream()
+                        .filter(node -> node.isUsable(now))
+                        .filter(node -> !rests(new Refuser(node, null), now))
+                        .filter(node -> !rests(new Refuser(node, partition), now))
+                        .toList();
+        List<Node> well = usable.stream().filter(node -> !node.isShunned()).toList();
+        return well.isEmpty() ? usable : well;
     }
 
     private boolean rests(Refuser refuser, long now) {

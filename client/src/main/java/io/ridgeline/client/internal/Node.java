@@ -2,6 +2,7 @@ package io.ridgeline.client.internal;
 
 import io.grpc.ManagedChannel;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A server: its channel, and whether it is usable.
 public final class Node {
@@ -22,6 +23,8 @@ public final class Node {
     private volatile long elsewhereUntilNanos;
     private volatile boolean isSilent;
     private volatile long silentUntilNanos;
+    private volatile boolean isShunned;
+    private final AtomicBoolean isSuspected = new AtomicBoolean();
 
     /// @param calls an interceptor of the channel
     public Node(String address, ManagedChannel channel, OpenCalls calls) {
@@ -61,6 +64,25 @@ public final class Node {
 
     void endSilence() {
         isSilent = false;
+    }
+
+    /// Asks the [NodeSurvey] to check on the node.
+    void suspect() {
+        isSuspected.set(true);
+    }
+
+    /// {@return whether [#suspect] was called since the last call of this method}
+    boolean takeSuspicion() {
+        return isSuspected.getAndSet(false);
+    }
+
+    void setShunned(boolean value) {
+        isShunned = value;
+    }
+
+    /// {@return whether the node should get requests only as a last resort}
+    boolean isShunned() {
+        return isShunned;
     }
 
     void answered() {

@@ -7,12 +7,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the node for each attempt of one request: a replica of the requested partition if the
 /// replicas are known, the coordinator for a command, or else any node. For one thread at a time.
 public final class NodeSelector {
+    private static final long FAILURES_EXPIRE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final Nodes nodes;
     private final Supplier<List<Node>> replicas;
     private final Runnable onWrongNode;
@@ -29,6 +32,8 @@ public final class NodeSelector {
     private int turn = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE / 2);
 
     private boolean anyFailed;
+    private int failures;
+    private long failedAtNanos;
 
     /// The node for the first attempt, if it is usable; null for none in particular.
     private @Nullable Node preferred;
@@ -120,22 +125,19 @@ public final class NodeSelector {
 
     /// {@return the node for the next attempt; null if all nodes are backing off}
     @Nullable Node next(long nowNanos) {
-        if (preferred != null && preferred.isUsable(nowNanos)) {
+        // A subscription keeps its selector, and its earlier failures are long over.
+        failures = nowNanos - failedAtNanos > FAILURES_EXPIRE_NANOS ? 0 : failures;
+        if (preferred != null && preferred.isUsable(nowNanos) && !preferred.isShunned()) {
             return preferred;
         }
         List<Node> holding = holding();
-        Node any = nodes.any(nowNanos);
+        Node any = nodes.any(failures, nowNanos);
         if (holding.isEmpty() || (!anyFailed && any != null && holding.contains(any))) {
             return any;
         }
-        for (int i = 0; i < holding.size(); i++) {
-            Node node = holding.get((turn + i) % holding.size());
-            if (node.isUsable(nowNanos)) {
-                return node;
-            }
-        }
+        Node holder = Nodes.first(holding, turn, failures, node -> node.isUsable(nowNanos));
         // The replicas may be reachable at the addresses that the user gave.
-        return any;
+        return holder == null ? any : holder;
     }
 
     private List<Node> holding() {
@@ -157,6 +159,8 @@ public final class NodeSelector {
     ///
     /// @return whether the refusal named other nodes, so that the next attempt needs no pause
     boolean failed(Node node, Failure failure) {
+        failures++;
+        failedAtNanos = System.nanoTime();
         if (node == preferred && failure.code() != ErrorCode.LOCKED) {
             nodes.unroute(node);
         }

@@ -12,6 +12,7 @@ import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class Nodes {
     /// Far above the size of a cluster; wrong answers must not fill the memory.
     private static final int COUNT_MAX = 256;
+
+    private static final int FAILURES_BEFORE_LAST_RESORT = 4;
 
     private static final System.Logger LOG = System.getLogger(Nodes.class.getName());
 
@@ -80,21 +83,43 @@ public final class Nodes {
 
     /// {@return a usable node for writes to a slot, preferably its coordinator; null if all nodes
     /// are backing off}
-    @Nullable Node forSlot(int slot, long nowNanos) {
+    ///
+    /// @param failures the number of failed attempts of the request
+    @Nullable Node forSlot(int slot, int failures, long nowNanos) {
         Node coordinator = map.coordinatorOf(slot);
-        if (coordinator != null && nanosUntilUsable(coordinator, slot, nowNanos) == 0) {
+        if (coordinator != null
+                && !shuns(coordinator, failures)
+                && nanosUntilUsable(coordinator, slot, nowNanos) == 0) {
             return coordinator;
         }
-        Node any = any(nowNanos);
+        Node any = any(failures, nowNanos);
         if (any == null || nanosUntilUsable(any, slot, nowNanos) == 0) {
             return any;
         }
-        for (Node node : nodes) {
-            if (nanosUntilUsable(node, slot, nowNanos) == 0) {
-                return node;
+        return first(nodes, 0, failures, node -> nanosUntilUsable(node, slot, nowNanos) == 0);
+    }
+
+    /// {@return the first suitable node from a place on, and a shunned one only if there is no
+    /// other}
+    static @Nullable Node first(
+            List<Node> candidates, int place, int failures, Predicate<Node> isSuitable) {
+        Node lastResort = null;
+        int count = candidates.size();
+        for (int i = 0; i < count; i++) {
+            Node node = candidates.get((place + i) % count);
+            if (isSuitable.test(node)) {
+                if (!shuns(node, failures)) {
+                    return node;
+                }
+                lastResort = lastResort == null ? node : lastResort;
             }
         }
-        return null;
+        return lastResort;
+    }
+
+    /// A request that keeps failing elsewhere may need a shunned node.
+    static boolean shuns(Node node, int failures) {
+        return node.isShunned() && failures < FAILURES_BEFORE_LAST_RESORT;
     }
 
     /// Sends no writes for the slot's partition to a node for a while, because it cannot reach the
@@ -109,23 +134,26 @@ public final class Nodes {
 
     /// {@return a usable node; null if all nodes are backing off}
     @Nullable Node any(long nowNanos) {
-        int count = nodes.size();
-        int first = preferred;
-        for (int i = 0; i < count; i++) {
-            int place = (first + i) % count;
-            Node node = nodes.get(place);
-            if (node.isUsable(nowNanos)) {
-                if (i > 0) {
-                    preferred = place;
-                }
-                return node;
-            }
+        return any(0, nowNanos);
+    }
+
+    /// Does the same for a request with a number of failed attempts.
+    @Nullable Node any(int failures, long nowNanos) {
+        if (failures >= FAILURES_BEFORE_LAST_RESORT && nodes.stream().anyMatch(Node::isShunned)) {
+            // Other requests keep moving the preference past the shunned nodes.
+            return first(nodes, failures, failures, each -> each.isUsable(nowNanos));
         }
-        return null;
+        int place = preferred;
+        Node node = first(nodes, place, failures, each -> each.isUsable(nowNanos));
+        if (node != null && node != nodes.get(place)) {
+            preferred = nodes.indexOf(node);
+        }
+        return node;
     }
 
     /// Prefers another node for the next requests, because this one answered but cannot serve.
     void avoid(Node node) {
+        node.suspect();
         int place = nodes.indexOf(node);
         if (place == preferred) {
             preferred = (place + 1) % nodes.size();

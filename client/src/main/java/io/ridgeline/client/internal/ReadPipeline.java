@@ -7,8 +7,8 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,7 +47,15 @@ final class ReadPipeline {
     ReadPipeline(Node node, EventLoop loop) {
         this.node = node;
         this.loop = loop;
-        node.calls.addPipeline(() -> calls.stream().anyMatch(call -> !call.unanswered.isEmpty()));
+        node.calls.addPipeline(this::oldestUnanswered);
+    }
+
+    /// {@return the id of the oldest read without an answer; null if there is none}
+    private @Nullable Long oldestUnanswered() {
+        return calls.stream()
+                .flatMap(call -> call.unanswered.keySet().stream().limit(1))
+                .findFirst()
+                .orElse(null);
     }
 
     /// {@return false if the node has lately not known the shared call}
@@ -107,7 +115,7 @@ final class ReadPipeline {
     private final class SharedCall extends ClientCall.Listener<List<ShortReadResults.Result>> {
         private final @Nullable String token;
         private final ClientCall<List<byte[]>, List<ShortReadResults.Result>> call;
-        private final Map<Long, PendingRead> unanswered = new HashMap<>();
+        private final Map<Long, PendingRead> unanswered = new LinkedHashMap<>();
         private List<byte[]> unsent = new ArrayList<>();
 
         /// gRPC throws if a cancelled call is used. Reads that are added meanwhile fail with the

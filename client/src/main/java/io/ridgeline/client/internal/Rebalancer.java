@@ -114,7 +114,7 @@ final class Rebalancer {
         }
         Position reader = before;
         Long last = lastSequences.getOrDefault(node, Map.of()).get(partition);
-        if (reader == null || last == null) {
+        if (reader == null || last == null || node.isShunned()) {
             return false;
         }
         Position.Place place = reader.partitions().get(partition);

@@ -1,10 +1,6 @@
 package io.ridgeline.client.internal;
 
-import io.grpc.CallOptions;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
@@ -22,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 
 /// Ends the calls to a node that has stopped answering, so that they are repeated elsewhere. A
 /// frozen process, or a link that drops packets, closes no connection.
@@ -30,6 +25,8 @@ import java.util.function.Consumer;
 /// A node that keeps calls waiting is probed. If it does not answer that either, other nodes are
 /// asked as witnesses. Its calls end as soon as a witness has lost it, too; or, if the witnesses
 /// still hear it, after a few seconds. Without a witness there is no better place for them.
+///
+/// The [NodeSurvey] deals with nodes that answer, but slowly.
 ///
 /// Time is counted in ticks, so that a pause of this process does not count against a node.
 /// Everything but [#wake] runs on the client's event loop.
@@ -44,17 +41,21 @@ public final class Watchdog {
     private static final int WITNESSES_EVERY_TICKS = 2;
     private static final int WITNESSES_MAX = 3;
     private static final int UNREACHABLE_AFTER_TICKS = 30;
-    private static final long TIMEOUT_SECONDS = 10;
+
     private static final String ALIVE = "alive";
 
     private final EventLoop loop;
     private final Nodes nodes;
+    private final Probes probes;
+    private final NodeSurvey survey;
     private final Map<Node, Watch> watches = new HashMap<>();
     private final AtomicBoolean ticking = new AtomicBoolean();
 
     public Watchdog(EventLoop loop, Nodes nodes) {
         this.loop = loop;
         this.nodes = nodes;
+        probes = new Probes(loop, nodes);
+        survey = new NodeSurvey(nodes, probes);
     }
 
     /// Watches the nodes until no call waits any more.
@@ -74,6 +75,9 @@ public final class Watchdog {
             if (watches.computeIfAbsent(node, Watch::new).tick()) {
                 wake();
             }
+        }
+        if (survey.tick(System.nanoTime())) {
+            wake();
         }
     }
 
@@ -130,7 +134,7 @@ public final class Watchdog {
 
         private void probe() {
             isProbing = true;
-            ask(
+            probes.ask(
                     node,
                     EventStoreGrpc.getGetRoutingMethod(),
                     GetRoutingRequest.getDefaultInstance(),
@@ -154,7 +158,7 @@ public final class Watchdog {
             Collections.shuffle(others);
             for (Node witness : others.subList(0, Math.min(others.size(), WITNESSES_MAX))) {
                 if (asked.add(witness)) {
-                    ask(
+                    probes.ask(
                             witness,
                             AdminGrpc.getGetStatusMethod(),
                             GetStatusRequest.getDefaultInstance(),
@@ -184,44 +188,6 @@ public final class Watchdog {
             node.beginSilence(System.nanoTime());
             nodes.avoid(node);
             node.calls.abandon(reason);
-        }
-    }
-
-    /// Asks one node once, and calls one of the consumers on the event loop.
-    private <Q, R> void ask(
-            Node node,
-            MethodDescriptor<Q, R> method,
-            Q request,
-            Consumer<R> onAnswer,
-            Consumer<Status.Code> onFailure) {
-        CallOptions options =
-                CallOptions.DEFAULT
-                        .withOption(OpenCalls.UNWATCHED, true)
-                        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        ClientCalls.asyncUnaryCall(
-                node.channel.newCall(method, options),
-                request,
-                new StreamObserver<R>() {
-                    @Override
-                    public void onNext(R answer) {
-                        onLoop(() -> onAnswer.accept(answer));
-                    }
-
-                    @Override
-                    public void onError(Throwable error) {
-                        onLoop(() -> onFailure.accept(Status.fromThrowable(error).getCode()));
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        // The answer has been delivered by onNext.
-                    }
-                });
-    }
-
-    private void onLoop(Runnable task) {
-        if (!nodes.isClosed()) {
-            loop.execute(task);
         }
     }
 }

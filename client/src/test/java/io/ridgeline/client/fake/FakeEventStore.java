@@ -381,6 +381,11 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
 
     @Override
     public void getRouting(GetRoutingRequest request, StreamObserver<GetRoutingResponse> answers) {
+        if (request.getHealthOnly()) {
+            answers.onNext(GetRoutingResponse.newBuilder().setSick(server.isSick).build());
+            answers.onCompleted();
+            return;
+        }
         server.routingRequests.incrementAndGet();
         if (!server.hasRouting()) {
             super.getRouting(request, answers);

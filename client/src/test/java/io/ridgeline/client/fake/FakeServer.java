@@ -80,6 +80,7 @@ public final class FakeServer implements AutoCloseable {
     private Server server;
     private volatile String members = "";
     private volatile int lag;
+    volatile boolean isSick;
 
     /// Starts a server on a free port.
     public FakeServer(InMemoryEventStore store, String name) {
@@ -264,6 +265,11 @@ public final class FakeServer implements AutoCloseable {
     /// Answers `GetRouting` with the present partitions, whatever splits and merges follow.
     public void freezeRouting() {
         frozenRouting = FakeEventStore.routing(this);
+    }
+
+    /// Makes the answers to probes say that the host is sick.
+    public void sayItIsSick() {
+        isSick = true;
     }
 
     /// Answers `GetRouting` with the current partitions again.
