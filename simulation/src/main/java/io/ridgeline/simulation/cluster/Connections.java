@@ -94,6 +94,10 @@ final class Connections {
         if (connected[place] != 0 && from.isUp()) {
             connected[place] = 0;
             from.submit((shard, now) -> shard.onDisconnected(to.id(), now));
+            SimHealth health = from.health();
+            if (health != null) {
+                health.onDisconnected(to);
+            }
         }
     }
 }

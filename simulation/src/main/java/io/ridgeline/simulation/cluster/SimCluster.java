@@ -79,6 +79,7 @@ public final class SimCluster {
 
     private Lineage lineage = Lineage.NONE;
     private long layoutVersion;
+    private boolean monitorsHosts;
     private final boolean collidingStarts;
 
     /// Whether sent messages are compared with the sender's disk. Decoding them is slow, so only a
@@ -121,6 +122,7 @@ public final class SimCluster {
         this.dataLoss = new DataLossTracker(this);
         this.transactions = new SimTransactions(this);
         this.causes = new Causes(checker.order(), random.split("causes", 0));
+        this.monitorsHosts = plan.hasHostMonitors();
         this.checksMessages = plan.seed() % 3 == 1;
         this.collidingStarts = random.split("starts", 0).chance(0.3);
     }
@@ -375,6 +377,18 @@ public final class SimCluster {
         }
         node.startProcess(incarnation, shard);
         connections.onStarted(node);
+        if (monitorsHosts) {
+            node.setHealth(new SimHealth(this, node));
+        }
+    }
+
+    /// Gives the processes that start from now on a [SimHealth].
+    public void monitorHosts() {
+        monitorsHosts = true;
+    }
+
+    boolean isConnected(SimNode from, SimNode to) {
+        return connections.isConnected(from.index(), to.index());
     }
 
     private Shard openShard(SimNode node, Incarnation incarnation) {

@@ -59,12 +59,14 @@ public final class SimNode {
     private @Nullable Shard shard;
     private @Nullable NodeClock clock;
     private @Nullable Incarnation incarnation;
+    private @Nullable SimHealth health;
     private int generation;
     private long nanoBase;
     private long timerAt = Long.MAX_VALUE;
     private boolean turnScheduled;
     private boolean syncing;
     private boolean syncDone;
+    private long syncBeganAt;
     private int syncMark;
     private long pausedSince = -1;
     private long slowSyncNanos;
@@ -185,6 +187,20 @@ public final class SimNode {
         return queue.now() + nanoBase;
     }
 
+    /// {@return the monitor of the running process; null without one}
+    public @Nullable SimHealth health() {
+        return health;
+    }
+
+    void setHealth(SimHealth started) {
+        health = started;
+    }
+
+    /// {@return the duration of the running sync so far; 0 if there is none}
+    long runningSyncNanos() {
+        return syncing ? queue.now() - syncBeganAt : 0;
+    }
+
     /// {@return the wall clock}
     public WallClock wall() {
         return wall;
@@ -258,6 +274,7 @@ public final class SimNode {
     void endProcess() {
         generation++;
         shard = null;
+        health = null;
         inbox.clear();
         published.clear();
         begun.clear();
@@ -399,6 +416,7 @@ public final class SimNode {
 
     private void beginSync() {
         syncing = true;
+        syncBeganAt = queue.now();
         // Like the runtime, repeats maintenance after each write until nothing is left to do.
         maintenanceDue = true;
         syncMark = overlapping ? storage.beginSync() : 0;
@@ -418,6 +436,9 @@ public final class SimNode {
         if (isPaused()) {
             syncDone = true;
             return;
+        }
+        if (health != null) {
+            health.onSynced(runningSyncNanos());
         }
         syncDone = false;
         syncing = false;

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 
 /// Directed links between nodes. Several faults can cut the same link; it works again once all of
 /// them have ended. Held messages are delivered even if their link has been cut since.
@@ -127,6 +128,14 @@ public final class SimNetwork {
                 + (profile.jitterNanos() == 0 ? 0 : random.between(0, profile.jitterNanos()))
                 + bytes
                 + slowNanos[from * nodes + to];
+    }
+
+    /// {@return the time that a short message outside the lanes would take now; empty if it is
+    /// lost}
+    public OptionalLong transitNanos(int from, int to) {
+        return isCut(from, to)
+                ? OptionalLong.empty()
+                : OptionalLong.of(profile.delayNanos() + slowNanos[from * nodes + to]);
     }
 
     /// Cuts one direction of a link, or takes back one such cut.

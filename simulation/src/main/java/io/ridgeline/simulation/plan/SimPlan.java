@@ -51,6 +51,9 @@ public record SimPlan(
     /// The seed from which on all runs have erasures.
     public static final long ERASURE_SEEDS_FROM = 2_000_000;
 
+    /// The seed from which on every second run has monitors of the hosts' health.
+    public static final long HEALTH_SEEDS_FROM = 3_000_000;
+
     public SimPlan {
         replicas = List.copyOf(replicas);
         faults = List.copyOf(faults);
@@ -97,6 +100,11 @@ public record SimPlan(
     /// {@return whether a client erases events, beside all others}
     public boolean hasErasures() {
         return seed >= ERASURE_SEEDS_FROM;
+    }
+
+    /// {@return whether sick nodes hand their partitions over}
+    public boolean hasHostMonitors() {
+        return seed >= HEALTH_SEEDS_FROM && seed % 2 == 0;
     }
 
     /// {@return whether readers ask for the cluster order, while the wall clocks are wrong}

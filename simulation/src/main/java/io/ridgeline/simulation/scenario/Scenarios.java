@@ -22,6 +22,7 @@ public final class Scenarios {
         all.addAll(OrderScenarios.all());
         all.addAll(GroupScenarios.all());
         all.addAll(RetentionScenarios.all());
+        all.addAll(HealthScenarios.all());
         all.addAll(RegressionScenarios.all());
         return all;
     }
