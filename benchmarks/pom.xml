@@ -72,6 +72,11 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.kurrent</groupId>
+      <artifactId>kurrentdb-client</artifactId>
+      <version>${kurrentdb.version}</version>
+    </dependency>
   </dependencies>
 
   <build>

@@ -2,6 +2,7 @@ package io.ridgeline.benchmarks.comparison;
 
 import io.ridgeline.benchmarks.baseline.Coordinator;
 import io.ridgeline.benchmarks.baseline.Follower;
+import io.ridgeline.benchmarks.process.Processes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

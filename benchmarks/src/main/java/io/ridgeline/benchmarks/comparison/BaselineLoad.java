@@ -1,6 +1,7 @@
 package io.ridgeline.benchmarks.comparison;
 
 import io.ridgeline.benchmarks.baseline.LogClient;
+import io.ridgeline.benchmarks.process.Processes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

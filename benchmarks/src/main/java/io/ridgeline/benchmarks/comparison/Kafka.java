@@ -1,5 +1,6 @@
 package io.ridgeline.benchmarks.comparison;
 
+import io.ridgeline.benchmarks.process.Processes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

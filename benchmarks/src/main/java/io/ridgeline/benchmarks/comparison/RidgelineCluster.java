@@ -2,6 +2,7 @@ package io.ridgeline.benchmarks.comparison;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,6 @@
 package io.ridgeline.benchmarks.comparison;
 
+import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.Appender;
 import io.ridgeline.client.EventData;

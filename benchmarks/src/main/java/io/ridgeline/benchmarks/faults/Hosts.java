@@ -1,0 +1,165 @@
+package io.ridgeline.benchmarks.faults;
+
+import io.ridgeline.benchmarks.process.Processes;
+import io.ridgeline.client.RidgelineClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/// A cluster as `ridgeline cluster init` sets it up, with one node on each host of a [Network].
+final class Hosts implements AutoCloseable {
+    private final Path checkout;
+    private final Path work;
+    private final Network network = new Network();
+    private final Map<Integer, Process> nodes = new ConcurrentHashMap<>();
+
+    Hosts(Path checkout, Path work) {
+        this.checkout = checkout;
+        this.work = work;
+    }
+
+    /// @param roundTrip between two of the three hosts
+    void start(Duration roundTrip) throws IOException {
+        compile("slow-disk", "-shared");
+        network.create();
+        if (roundTrip.isPositive()) {
+            network.delay(compile("delay-relay", "-pie"), roundTrip);
+        }
+        String members =
+                Network.HOSTS.stream()
+                        .map(host -> "n" + host + "=" + Network.address(host))
+                        .collect(Collectors.joining(","));
+        Processes.run(
+                List.of(
+                        script(),
+                        "cluster",
+                        "init",
+                        "--nodes",
+                        members,
+                        work.resolve("cluster").toString()));
+        for (int host : Network.HOSTS) {
+            slowDisk(host, Duration.ZERO);
+            launch(host);
+        }
+        for (int host : Network.HOSTS) {
+            awaitReady(host);
+        }
+    }
+
+    private Path compile(String name, String kind) throws IOException {
+        Path source = checkout.resolve("benchmarks/src/main/c/" + name + ".c");
+        Path built = work.resolve(name);
+        Processes.run(
+                List.of(
+                        "gcc",
+                        "-O2",
+                        "-Wall",
+                        "-fPIC",
+                        kind,
+                        "-o",
+                        built.toString(),
+                        source.toString()));
+        return built;
+    }
+
+    private String script() {
+        return checkout.resolve("ridgeline").toString();
+    }
+
+    private void launch(int host) throws IOException {
+        ProcessBuilder builder =
+                new ProcessBuilder(Network.on(host, List.of(script(), "start")))
+                        .directory(work.resolve("cluster/n" + host).toFile())
+                        .redirectOutput(file(host, "out").toFile())
+                        .redirectError(
+                                ProcessBuilder.Redirect.appendTo(file(host, "log").toFile()));
+        builder.environment().put("LD_PRELOAD", work.resolve("slow-disk").toString());
+        builder.environment().put("SLOW_DISK", file(host, "delay").toString());
+        nodes.put(host, builder.start());
+    }
+
+    private void awaitReady(int host) throws IOException {
+        Processes.awaitReady("n" + host, node(host), () -> file(host, "out").toFile().length() > 0);
+    }
+
+    private Path file(int host, String extension) {
+        return work.resolve("n" + host + "." + extension);
+    }
+
+    private Process node(int host) {
+        return Objects.requireNonNull(nodes.get(host));
+    }
+
+    Network network() {
+        return network;
+    }
+
+    void slowDisk(int host, Duration sync) throws IOException {
+        ByteBuffer millis = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder());
+        Files.write(
+                file(host, "delay"),
+                millis.putInt((int) sync.toMillis()).array(),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE);
+    }
+
+    void pause(int host, Duration duration) throws IOException {
+        String script =
+                "kill -STOP %1$d; sleep %2$s; kill -CONT %1$d"
+                        .formatted(node(host).pid(), duration.toMillis() / 1e3);
+        Processes.run(List.of("sh", "-c", script));
+    }
+
+    void restart(int host) throws IOException {
+        Processes.stop(node(host));
+        launch(host);
+        awaitReady(host);
+    }
+
+    /// Ends all faults.
+    void heal() throws IOException {
+        network.heal();
+        for (int host : Network.HOSTS) {
+            slowDisk(host, Duration.ZERO);
+        }
+    }
+
+    static String servers() {
+        return Network.HOSTS.stream()
+                .map(host -> Network.address(host) + ":8080")
+                .collect(Collectors.joining(","));
+    }
+
+    Path authority() {
+        return work.resolve("cluster/ca.pem");
+    }
+
+    String token() {
+        try {
+            return Files.readString(work.resolve("cluster/admin.token")).strip();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    RidgelineClient connect() {
+        return RidgelineClient.builder().servers(servers()).tls(authority()).token(token()).build();
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        nodes.values().forEach(Process::destroyForcibly);
+        nodes.values().forEach(Processes::stop);
+        network.close();
+    }
+}
