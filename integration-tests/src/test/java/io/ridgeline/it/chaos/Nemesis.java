@@ -1,7 +1,11 @@
 package io.ridgeline.it.chaos;
 
 import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.SlowDisk;
+import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.process.TmpfsDisk;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -43,6 +47,8 @@ final class Nemesis {
         CUT_ONE_WAY,
         CUT_A_RING,
         SLOW_LINKS,
+        LOSSY_LINKS,
+        SLOW_DISK,
         RESET_CONNECTIONS,
         SHIFT_A_CLOCK,
         FILL_A_DISK,
@@ -52,6 +58,13 @@ final class Nemesis {
         KILL_THE_DATABASE,
         CUT_OFF_THE_DATABASE
     }
+
+    private static final Set<Fault> AT_THE_COORDINATOR =
+            EnumSet.of(
+                    Fault.KILL_THE_COORDINATOR,
+                    Fault.CUT_OFF_THE_COORDINATOR,
+                    Fault.LOSSY_LINKS,
+                    Fault.SLOW_DISK);
 
     private static final Set<Fault> ONLY_WITH_A_DATABASE =
             EnumSet.of(Fault.KILL_THE_DATABASE, Fault.CUT_OFF_THE_DATABASE);
@@ -82,6 +95,10 @@ final class Nemesis {
             System.out.println("chaos: clocks are not shifted, as libfaketime is not installed");
             all.remove(Fault.SHIFT_A_CLOCK);
         }
+        if (!TestEnvironment.isInstalled("strace")) {
+            System.out.println("chaos: disks are not slowed down, as strace is not installed");
+            all.remove(Fault.SLOW_DISK);
+        }
         if (nodes <= 3) {
             all.removeAll(ONLY_WITH_MORE_THAN_THREE_NODES);
         }
@@ -98,7 +115,7 @@ final class Nemesis {
                 all.remove(fault);
             }
             int victim =
-                    fault == Fault.KILL_THE_COORDINATOR || fault == Fault.CUT_OFF_THE_COORDINATOR
+                    AT_THE_COORDINATOR.contains(fault)
                             ? cluster.coordinatorOf(0)
                             : 1 + random.nextInt(nodes);
             System.out.println("chaos: " + fault + " n" + victim);
@@ -172,6 +189,25 @@ final class Nemesis {
                 letFaultLast();
                 heal();
             }
+            case LOSSY_LINKS -> {
+                for (int other : others(victim)) {
+                    network.lose(victim, other);
+                    network.lose(other, victim);
+                }
+                letSicknessLast();
+                heal();
+            }
+            case SLOW_DISK -> {
+                Node node = cluster.node(victim);
+                try (SlowDisk _ =
+                        new SlowDisk(
+                                Files.createDirectories(
+                                        cluster.disk(victim).resolveSibling("strace")),
+                                node,
+                                Duration.ofMillis(100 + random.nextInt(900)))) {
+                    letSicknessLast();
+                }
+            }
             case RESET_CONNECTIONS -> network.reset();
             case SHIFT_A_CLOCK -> {
                 cluster.kill(victim);
@@ -232,6 +268,11 @@ final class Nemesis {
 
     private void letFaultLast() throws InterruptedException {
         TimeUnit.MILLISECONDS.sleep(500 + random.nextInt(4_500));
+    }
+
+    /// Ends before, during or after the handover.
+    private void letSicknessLast() throws InterruptedException {
+        TimeUnit.MILLISECONDS.sleep(4_000 + random.nextInt(3_000));
     }
 
     private void heal() {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 
 /// A TCP proxy between the nodes. Each node reaches each other one through a separate port, so that
 /// links can be cut in one or both directions, slowed down and reset.
@@ -21,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// is restored.
 public final class NetworkProxy implements AutoCloseable {
     private static final int CHUNK_BYTES = 64 * 1024;
+    private static final int RETRANSMISSION_MILLIS = 400;
 
     /// The direction of the data, whichever node opened the connection.
     private record Direction(int from, int to) {}
@@ -28,6 +30,7 @@ public final class NetworkProxy implements AutoCloseable {
     private final Object lock = new Object();
     private final Set<Direction> cut = ConcurrentHashMap.newKeySet();
     private final Map<Direction, Integer> delayMillis = new ConcurrentHashMap<>();
+    private final Set<Direction> lossy = ConcurrentHashMap.newKeySet();
     private final List<ServerSocket> listeners = new ArrayList<>();
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
@@ -55,11 +58,17 @@ public final class NetworkProxy implements AutoCloseable {
         delayMillis.put(new Direction(from, to), millis);
     }
 
+    /// Stalls a tenth of the data in one direction, as TCP does after it has lost a packet.
+    public void lose(int from, int to) {
+        lossy.add(new Direction(from, to));
+    }
+
     /// Restores all links.
     public void heal() {
         synchronized (lock) {
             cut.clear();
             delayMillis.clear();
+            lossy.clear();
             lock.notifyAll();
         }
     }
@@ -103,6 +112,9 @@ public final class NetworkProxy implements AutoCloseable {
             InputStream source = in.getInputStream();
             OutputStream sink = out.getOutputStream();
             for (int length; (length = source.read(chunk)) > 0; ) {
+                if (lossy.contains(direction) && ThreadLocalRandom.current().nextInt(10) == 0) {
+                    Thread.sleep(RETRANSMISSION_MILLIS);
+                }
                 Integer delay = delayMillis.get(direction);
                 if (delay != null) {
                     Thread.sleep(delay);

@@ -58,7 +58,8 @@ class StabilityIT {
 
     private void run(LocalCluster cluster, Random random, Duration restarting, Duration calm) {
         try (ClusterLoad load =
-                        ClusterLoad.start(cluster.addresses(), WRITERS, Duration.ofSeconds(30));
+                        ClusterLoad.start(cluster.addresses(), WRITERS, Duration.ofSeconds(30))
+                                .atFullSpeed();
                 RidgelineClient client = RidgelineClient.connect(cluster.addresses())) {
             Thread reader = Thread.ofPlatform().name("reader").start(() -> replay(client));
             load.awaitMore(100);

@@ -168,7 +168,7 @@ class ClusterSetupIT {
                     assertThat(nodes.getList("items.node")).containsExactly("n1", "n2", "n3");
                     // The speed and the free space of the disk are those of the machine.
                     assertThat(nodes.getList("items.findings.code.flatten()"))
-                            .isSubsetOf("DISK_SLOW", "DISK_FILLING");
+                            .isSubsetOf("HOST_SICK", "DISK_SLOW", "DISK_FILLING");
                 });
     }
 

@@ -40,7 +40,7 @@ class FaultToleranceIT {
                 LocalCluster.of(
                                 TestEnvironment.folder(FaultToleranceIT.class, "hang"),
                                 3,
-                                launcher -> slowToSuspect(launcher, "30s"))
+                                launcher -> slowToSuspect(launcher.withoutHandOver(), "30s"))
                         .start()) {
             cluster.logOnFailure(() -> {
                 int partition = partitionOf(cluster.node(1));
@@ -80,7 +80,7 @@ class FaultToleranceIT {
                                         TestEnvironment.folder(FaultToleranceIT.class, "one-way"),
                                         3,
                                         network::link,
-                                        launcher -> slowToSuspect(launcher, "1s"))
+                                        launcher -> slowToSuspect(launcher.withoutHandOver(), "1s"))
                                 .start()) {
             cluster.logOnFailure(() -> {
                 int partition = partitionOf(cluster.node(1));

@@ -48,8 +48,8 @@ class LayoutThroughputIT {
             cluster.join(4, 5, 6);
             try (RidgelineClient client = RidgelineClient.connect(cluster.addresses());
                     ClusterLoad load =
-                            ClusterLoad.start(
-                                    cluster.addresses(), WRITERS, Duration.ofMinutes(1))) {
+                            ClusterLoad.start(cluster.addresses(), WRITERS, Duration.ofMinutes(1))
+                                    .atFullSpeed()) {
                 apply(LayoutChange.add("n4", "n5", "n6"), client.operations());
                 fill(client);
                 LockSupport.parkNanos(WARM_UP.toNanos());

@@ -28,7 +28,9 @@ public final class ClusterLoad implements AutoCloseable {
     private final List<RidgelineException> failures =
             Collections.synchronizedList(new ArrayList<>());
     private final AtomicLong count = new AtomicLong();
+    private final Pace pace = new Pace();
     private final boolean expectsVersions;
+    private volatile boolean isPaced = true;
     private volatile boolean ending;
 
     /// An acknowledged event.
@@ -70,6 +72,9 @@ public final class ClusterLoad implements AutoCloseable {
     private void write(int writer) {
         String run = UUID.randomUUID().toString();
         for (int number = 0; !ending; number++) {
+            if (isPaced) {
+                pace.pause();
+            }
             String stream = "load-" + run + "-" + writer + "-" + number % STREAMS;
             long version = number / STREAMS;
             Expect expected = version == 0 ? Expect.noStream() : Expect.version(version - 1);
@@ -95,6 +100,12 @@ public final class ClusterLoad implements AutoCloseable {
         }
     }
 
+    /// Turns the [Pace] off, for measurements.
+    public ClusterLoad atFullSpeed() {
+        isPaced = false;
+        return this;
+    }
+
     /// {@return the number of acknowledged appends}
     public long acknowledged() {
         return count.get();
@@ -116,7 +127,10 @@ public final class ClusterLoad implements AutoCloseable {
         Awaitility.await("writes")
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(10))
-                .until(() -> count.get() >= goal || !failures.isEmpty());
+                .until(() -> {
+                    pace.hurry();
+                    return count.get() >= goal || !failures.isEmpty();
+                });
         assertThat(failures).isEmpty();
     }
 

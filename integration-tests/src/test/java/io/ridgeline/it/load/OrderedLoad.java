@@ -35,6 +35,7 @@ public final class OrderedLoad implements AutoCloseable {
     private final Map<String, List<UUID>> written = new ConcurrentHashMap<>();
     private final AtomicLong acknowledged = new AtomicLong();
     private final List<CompletableFuture<Void>> writers = new ArrayList<>();
+    private final Pace pace = new Pace();
     private volatile boolean isStopping;
 
     /// Starts the writers.
@@ -52,6 +53,7 @@ public final class OrderedLoad implements AutoCloseable {
         Random random = new Random(streams.hashCode());
         Map<String, Position> searched = new HashMap<>();
         for (int turn = 0; !isStopping; turn++) {
+            pace.pause();
             String stream = streams.get(turn % streams.size());
             List<Append> parts = new ArrayList<>(List.of(append(stream)));
             int kind = random.nextInt(8);
@@ -118,6 +120,7 @@ public final class OrderedLoad implements AutoCloseable {
                 .atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> {
+                    pace.hurry();
                     writers.stream()
                             .filter(CompletableFuture::isDone)
                             .forEach(CompletableFuture::join);

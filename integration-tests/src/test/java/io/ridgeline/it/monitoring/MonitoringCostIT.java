@@ -56,7 +56,8 @@ class MonitoringCostIT {
 
     private static long appends(Node node, int callers) {
         try (ClusterLoad load =
-                ClusterLoad.start("127.0.0.1:" + node.port(), callers, Duration.ofMinutes(1))) {
+                ClusterLoad.start("127.0.0.1:" + node.port(), callers, Duration.ofMinutes(1))
+                        .atFullSpeed()) {
             load.awaitMore(callers);
             long before = load.acknowledged();
             Uninterruptibles.sleepUninterruptibly(TURN);

@@ -77,6 +77,8 @@ class MonitoringIT {
                                 3,
                                 launcher ->
                                         launcher.withoutHandBack()
+                                                .withoutHandOver()
+                                                .with("ridgeline.health.slow", "1m")
                                                 .with(
                                                         "ridgeline.partitions",
                                                         Integer.toString(PARTITIONS))

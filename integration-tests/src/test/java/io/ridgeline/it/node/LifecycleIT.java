@@ -124,6 +124,20 @@ class LifecycleIT {
         }
     }
 
+    /// Quarkus's own key leads past the early check, as does a process that takes the port after
+    /// it.
+    @Test
+    void aPortThatIsTakenDuringTheStartIsReported() throws IOException {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Outcome refused =
+                    launcher.environment("QUARKUS_GRPC_SERVER_PORT", "" + other.getLocalPort())
+                            .startExpectingFailure();
+            assertThat(refused.exit()).isEqualTo(1);
+            assertThat(refused.out()).doesNotContain("ready");
+            assertThat(refused.err()).contains("PORT_IN_USE");
+        }
+    }
+
     @Test
     void aManagementPortInUseIsReportedBeforeTheDataFolderIsFounded() throws IOException {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

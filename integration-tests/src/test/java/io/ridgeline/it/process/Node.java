@@ -274,6 +274,11 @@ public final class Node implements AutoCloseable {
             return with("ridgeline.timings.hand-back", "0s");
         }
 
+        /// Lets a sick node keep its partitions and its callers.
+        public Launcher withoutHandOver() {
+            return with("ridgeline.health.hand-over", "false");
+        }
+
         /// Sets the HTTP port, which is random by default.
         public Launcher managementPort(int wanted) {
             managementPort = wanted;

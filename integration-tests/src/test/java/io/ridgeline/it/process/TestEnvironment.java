@@ -148,9 +148,12 @@ public final class TestEnvironment {
 
     /// Skips the test unless a program is on the path.
     public static void assumeInstalled(String program) {
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(":", -1))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program))),
-                program + " is not installed");
+        assumeTrue(isInstalled(program), program + " is not installed");
+    }
+
+    /// {@return whether a program is on the path}
+    public static boolean isInstalled(String program) {
+        return Stream.of(System.getenv("PATH").split(":", -1))
+                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 }

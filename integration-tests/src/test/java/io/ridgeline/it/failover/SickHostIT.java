@@ -1,0 +1,173 @@
+package io.ridgeline.it.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kurrent.dbclient.proto.gossip.GossipGrpc;
+import io.kurrent.dbclient.proto.gossip.GossipOuterClass.MemberInfo;
+import io.kurrent.dbclient.proto.shared.Shared;
+import io.restassured.RestAssured;
+import io.ridgeline.api.v1.GetNodeDetailsRequest;
+import io.ridgeline.api.v1.HealthFinding;
+import io.ridgeline.api.v1.SubscribeFrame;
+import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.it.chaos.NetworkProxy;
+import io.ridgeline.it.load.ClusterLoad;
+import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.SlowDisk;
+import io.ridgeline.it.process.TestEnvironment;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// Makes the coordinator of three nodes sick, while a client writes. Each test has a node of its
+/// own for that, and n3 has the automatic handover turned off.
+class SickHostIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration SLOW_SYNC = Duration.ofMillis(400);
+    private static final Path FOLDER = TestEnvironment.folder(SickHostIT.class, "cluster");
+
+    private static NetworkProxy network;
+    private static LocalCluster cluster;
+    private static RidgelineClient client;
+    private static ClusterLoad load;
+
+    @BeforeAll
+    static void start() {
+        network = new NetworkProxy();
+        cluster =
+                LocalCluster.of(
+                        FOLDER,
+                        3,
+                        network::link,
+                        launcher -> launcher.withoutHandBack().with("ridgeline.partitions", "2"));
+        cluster.launcher(3).withoutHandOver();
+        cluster.start();
+        client = RidgelineClient.builder().servers(cluster.addresses()).timeout(PATIENCE).build();
+        load = ClusterLoad.start(cluster.addresses(), 1, PATIENCE);
+    }
+
+    @AfterAll
+    static void stop() {
+        load.close();
+        client.close();
+        cluster.close();
+        network.close();
+    }
+
+    @AfterEach
+    void noAppendHasFailed() {
+        load.awaitMore(10);
+    }
+
+    private static void eventually(ThrowingRunnable assertion) {
+        cluster.logOnFailure(() ->
+                Awaitility.await()
+                        .atMost(PATIENCE)
+                        .pollInterval(Duration.ofMillis(250))
+                        .ignoreExceptions()
+                        .untilAsserted(assertion));
+    }
+
+    /// Waits until all hosts are well, and lets one coordinate everything.
+    private static void coordinateOn(int node) {
+        eventually(() -> {
+            cluster.numbers().forEach(each -> assertThat(diagnoses(each)).isEmpty());
+            client.partitions().forEach(each -> client.operations().transfer(each, "n" + node));
+            assertThat(cluster.coordinators(node).values()).containsOnly(node);
+        });
+    }
+
+    private static List<String> diagnoses(int node) {
+        return cluster
+                .node(node)
+                .admin()
+                .getNodeDetails(GetNodeDetailsRequest.getDefaultInstance())
+                .getFindingsList()
+                .stream()
+                .filter(finding -> finding.getCode().equals("HOST_SICK"))
+                .map(HealthFinding::getMessage)
+                .toList();
+    }
+
+    private static void awaitDiagnosis(int node, String... parts) {
+        eventually(() -> assertThat(diagnoses(node)).singleElement().asString().contains(parts));
+    }
+
+    private static int trafficProbe(int node) {
+        int port = cluster.node(node).managementPort();
+        return RestAssured.get("http://127.0.0.1:" + port + "/q/health/group/traffic").statusCode();
+    }
+
+    @Test
+    void aHostWithASlowDiskLosesItsPartitionsAndItsCallersUntilItIsWell() {
+        coordinateOn(1);
+        Iterator<SubscribeFrame> frames =
+                cluster.node(1)
+                        .events()
+                        .withDeadline(null)
+                        .subscribe(
+                                SubscribeRequest.newBuilder()
+                                        .setPartition(
+                                                SubscribeRequest.PartitionSource
+                                                        .getDefaultInstance())
+                                        .build());
+        frames.next();
+        CompletableFuture<Void> subscription =
+                CompletableFuture.runAsync(
+                        () -> frames.forEachRemaining(_ -> {}), Thread::startVirtualThread);
+
+        try (SlowDisk _ = new SlowDisk(FOLDER, cluster.node(1), SLOW_SYNC)) {
+            awaitDiagnosis(1, "its syncs take", "other nodes coordinate all its partitions");
+            assertThat(subscription)
+                    .failsWithin(PATIENCE)
+                    .withThrowableThat()
+                    .withMessageContainingAll("UNAVAILABLE", "node n1 is not well");
+            eventually(() -> {
+                assertThat(cluster.numbers())
+                        .map(SickHostIT::trafficProbe)
+                        .containsExactly(503, 200, 200);
+                assertThat(
+                                GossipGrpc.newBlockingStub(cluster.node(2).channel())
+                                        .read(Shared.Empty.getDefaultInstance())
+                                        .getMembersList())
+                        .map(MemberInfo::getIsAlive)
+                        .containsExactly(false, true, true);
+            });
+        }
+        eventually(() -> assertThat(trafficProbe(1)).isEqualTo(200));
+    }
+
+    @Test
+    void aHostWithLossyLinksHandsOver() {
+        coordinateOn(2);
+        for (int peer : List.of(1, 3)) {
+            network.lose(2, peer);
+            network.lose(peer, 2);
+        }
+        try {
+            awaitDiagnosis(2, "loses packets", "other nodes coordinate all its partitions");
+        } finally {
+            network.heal();
+        }
+    }
+
+    @Test
+    void aKeyLeavesOnlyTheFinding() {
+        coordinateOn(3);
+        try (SlowDisk _ = new SlowDisk(FOLDER, cluster.node(3), SLOW_SYNC)) {
+            awaitDiagnosis(3, "its syncs take", "ridgeline.health.hand-over is false");
+            load.awaitMore(3);
+            assertThat(cluster.coordinators(3).values()).containsOnly(3);
+            assertThat(trafficProbe(3)).isEqualTo(200);
+        }
+    }
+}
