@@ -138,7 +138,7 @@ public final class Store {
                 caller -> node.retention().setMetadata(request, caller));
     }
 
-    /// Runs one of the [Commands].
+    /// Runs one of the [StoreCommands].
     public <Q, R> CompletableFuture<R> command(MethodDescriptor<Q, R> method, Q request) {
         return run(method, caller -> node.commands().run(method, request, caller));
     }

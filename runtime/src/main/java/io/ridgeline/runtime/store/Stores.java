@@ -26,7 +26,7 @@ public record Stores(
         ReadService reads,
         Subscriptions subscriptions,
         GroupService groups,
-        Commands commands,
+        StoreCommands commands,
         AccessControl access,
         OpenCalls logins,
         UnreadResponses unreadResponses,

@@ -114,7 +114,7 @@ public record LocalStore(FrontCall call, Store store) {
         Retries retries = new Retries(call, call.deadline());
         for (Q next = rest.get(); next != null; next = rest.get()) {
             Q request = next;
-            Relay<N> relay = new Relay<>(call, events, notices);
+            ReadRelay<N> relay = new ReadRelay<>(call, events, notices);
             Optional<Refusal> failure = relay.run(receiver -> read.apply(request, receiver));
             if (failure.isEmpty()) {
                 return;

@@ -23,7 +23,7 @@ import io.ridgeline.runtime.node.Features;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.retention.RetentionService;
-import io.ridgeline.runtime.store.Commands;
+import io.ridgeline.runtime.store.StoreCommands;
 import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.thread.Threads;
 import io.smallrye.config.SmallRyeConfig;
@@ -138,7 +138,7 @@ final class NodeBeans {
                 features.reads(),
                 features.subscriptions(),
                 features.groups(),
-                new Commands(features.groups(), erasures, features.reads(), audit),
+                new StoreCommands(features.groups(), erasures, features.reads(), audit),
                 access,
                 openCalls,
                 features.unreadResponses(),

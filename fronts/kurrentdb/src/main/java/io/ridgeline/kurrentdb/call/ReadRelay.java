@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Passes one read or subscription of the store on to the client of a call. Its handlers run on the
 /// node's threads for reads, and must not block.
-final class Relay<N> implements EventReceiver<N> {
+final class ReadRelay<N> implements EventReceiver<N> {
     private final FrontCall call;
     private final Consumer<StoredEvent> events;
     private final Consumer<N> notices;
@@ -20,7 +20,7 @@ final class Relay<N> implements EventReceiver<N> {
     private long pageStart;
     private long messages;
 
-    Relay(FrontCall call, Consumer<StoredEvent> events, Consumer<N> notices) {
+    ReadRelay(FrontCall call, Consumer<StoredEvent> events, Consumer<N> notices) {
         this.call = call;
         this.events = events;
         this.notices = notices;

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// The commands that all fronts can give, by their gRPC methods. Each has its audit record here, so
 /// that no front can forget it. Thread-safe.
-public final class Commands {
+public final class StoreCommands {
     private final AuditLog audit;
     private final Map<String, Handler<?, ?>> handlers = new HashMap<>();
 
@@ -28,7 +28,7 @@ public final class Commands {
     }
 
     /// Collects the commands of some features.
-    public Commands(
+    public StoreCommands(
             GroupService groups, ErasureService erasures, ReadService reads, AuditLog audit) {
         this.audit = audit;
         add(
