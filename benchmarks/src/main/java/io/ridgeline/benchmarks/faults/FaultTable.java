@@ -48,7 +48,7 @@ public final class FaultTable implements Callable<Integer> {
     private int restSeconds = 15;
 
     @Option(names = "--warm-up", paramLabel = "SECONDS", description = "(${DEFAULT-VALUE})")
-    private int warmUpSeconds = 30;
+    private int warmUpSeconds = 90;
 
     @Option(
             names = "--details",

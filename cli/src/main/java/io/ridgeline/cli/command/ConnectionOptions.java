@@ -24,10 +24,13 @@ import picocli.CommandLine.Spec;
 public abstract class ConnectionOptions {
     private static final String DEFAULT = "localhost:8080";
 
-    /// Loggers that would repeat an error with a stack trace. The references keep their levels,
-    /// which the JDK forgets when a logger is garbage-collected.
+    /// Loggers that would repeat an error with a stack trace, or comment on the choice of nodes.
+    /// The references keep their levels, which the JDK forgets when a logger is garbage-collected.
     private static final List<Logger> LIBRARIES =
-            List.of(Logger.getLogger("io.grpc"), Logger.getLogger("io.netty"));
+            List.of(
+                    Logger.getLogger("io.grpc"),
+                    Logger.getLogger("io.netty"),
+                    Logger.getLogger("io.ridgeline.client.internal.NodeSurvey"));
 
     @Spec(Spec.Target.MIXEE)
     CommandSpec spec = CommandSpec.create();

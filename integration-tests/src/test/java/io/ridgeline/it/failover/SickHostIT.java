@@ -2,6 +2,10 @@ package io.ridgeline.it.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kurrent.dbclient.KurrentDBClient;
+import io.kurrent.dbclient.KurrentDBConnectionString;
+import io.kurrent.dbclient.Subscription;
+import io.kurrent.dbclient.SubscriptionListener;
 import io.kurrent.dbclient.proto.gossip.GossipGrpc;
 import io.kurrent.dbclient.proto.gossip.GossipOuterClass.MemberInfo;
 import io.kurrent.dbclient.proto.shared.Shared;
@@ -26,6 +30,7 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Makes the coordinator of three nodes sick, while a client writes. Each test has a node of its
@@ -125,12 +130,30 @@ class SickHostIT {
                 CompletableFuture.runAsync(
                         () -> frames.forEachRemaining(_ -> {}), Thread::startVirtualThread);
 
+        KurrentDBClient foreign =
+                KurrentDBClient.create(
+                        KurrentDBConnectionString.parseOrThrow(
+                                "kurrentdb://127.0.0.1:"
+                                        + cluster.node(1).port()
+                                        + "?tls=false&gossipTimeout=60000"));
+        CompletableFuture<Throwable> dropped = new CompletableFuture<>();
+        foreign.subscribeToAll(
+                        new SubscriptionListener() {
+                            @Override
+                            public void onCancelled(Subscription ended, Throwable cause) {
+                                dropped.complete(cause);
+                            }
+                        })
+                .join();
+
         try (SlowDisk _ = new SlowDisk(FOLDER, cluster.node(1), SLOW_SYNC)) {
             awaitDiagnosis(1, "its syncs take", "other nodes coordinate all its partitions");
             assertThat(subscription)
                     .failsWithin(PATIENCE)
                     .withThrowableThat()
                     .withMessageContainingAll("UNAVAILABLE", "node n1 is not well");
+            assertThat(dropped).succeedsWithin(PATIENCE).asString().contains("UNAVAILABLE");
+            foreign.shutdown().join();
             eventually(() -> {
                 assertThat(cluster.numbers())
                         .map(SickHostIT::trafficProbe)
@@ -147,6 +170,7 @@ class SickHostIT {
     }
 
     @Test
+    @Tag("ci")
     void aHostWithLossyLinksHandsOver() {
         coordinateOn(2);
         for (int peer : List.of(1, 3)) {
@@ -161,6 +185,7 @@ class SickHostIT {
     }
 
     @Test
+    @Tag("ci")
     void aKeyLeavesOnlyTheFinding() {
         coordinateOn(3);
         try (SlowDisk _ = new SlowDisk(FOLDER, cluster.node(3), SLOW_SYNC)) {

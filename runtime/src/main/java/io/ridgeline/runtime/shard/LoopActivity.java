@@ -18,7 +18,8 @@ public final class LoopActivity {
         onSynced = listener;
     }
 
-    void beginSync(long nowNanos) {
+    /// A sync begins, or the maintenance of the storage, which may sync, too.
+    void beginDiskWork(long nowNanos) {
         syncStartedAt = nowNanos;
         isSyncing = true;
     }
@@ -37,6 +38,11 @@ public final class LoopActivity {
         return isBehind;
     }
 
+    /// Maintenance mostly has nothing to do, so it counts only while it is seen to be running.
+    void endMaintenance() {
+        isSyncing = false;
+    }
+
     void addDiskBytes(long bytes) {
         diskBytes.addAndGet(bytes);
     }
@@ -46,7 +52,7 @@ public final class LoopActivity {
         networkBytes.addAndGet(bytes);
     }
 
-    /// {@return the duration of the running sync so far; 0 if there is none}
+    /// {@return the duration of the running sync or maintenance so far; 0 if there is none}
     public long runningSyncNanos(long nowNanos) {
         return isSyncing ? Math.max(0, nowNanos - syncStartedAt) : 0;
     }

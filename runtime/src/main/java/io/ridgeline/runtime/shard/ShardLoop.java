@@ -468,7 +468,7 @@ public final class ShardLoop implements Ports {
 
     private void sync() {
         long startedAt = System.nanoTime();
-        activity.beginSync(startedAt);
+        activity.beginDiskWork(startedAt);
         try {
             bucket.sync();
         } catch (StorageException e) {
@@ -489,12 +489,15 @@ public final class ShardLoop implements Ports {
 
     private void maintain() {
         maintainedAt = System.nanoTime();
+        activity.beginDiskWork(maintainedAt);
         try {
             maintenanceDue = !storageFailed && bucket.maintain();
             diskUsedAt = System.nanoTime();
         } catch (StorageException e) {
             onStorageFailed(e);
             finishTurn(System.nanoTime(), 0, 0);
+        } finally {
+            activity.endMaintenance();
         }
     }
 

@@ -131,6 +131,11 @@ public final class FrontCall {
         return new LocalStore(this, stores.logIn(Caller.current()));
     }
 
+    /// {@return whether the node is sick or behind, so that its clients should leave}
+    boolean isNodeAvoided() {
+        return node.features().health().isAvoided();
+    }
+
     /// {@return the node's configuration}
     public RidgelineConfig config() {
         return node.configuration().values();

@@ -59,6 +59,12 @@ public final class Retries {
     public void pauseOrThrow(RefusedException failure) {
         String code = failure.refusal().code().name();
         isOutcomeUnknown |= ErrorKinds.hasUnknownOutcome(code);
+        if (ErrorKinds.isTemporary(code) && call.isNodeAvoided()) {
+            // The client should look for another node, which it does not do after a timeout.
+            throw failure.refusal().code() == ErrorCode.TIMEOUT
+                    ? RefusedException.of(ErrorCode.INDETERMINATE, failure.refusal().message())
+                    : failure;
+        }
         if (!ErrorKinds.isTemporary(code)
                 || call.isNodeStopping()
                 || deadline.timeRemaining(TimeUnit.NANOSECONDS)

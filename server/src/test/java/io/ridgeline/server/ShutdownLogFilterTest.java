@@ -6,7 +6,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import org.junit.jupiter.api.Test;
 
-class InterruptedStartFilterTest {
+class ShutdownLogFilterTest {
     private static final String TASKS = "io.quarkus.runtime.StartupContext";
 
     @Test
@@ -32,6 +32,6 @@ class InterruptedStartFilterTest {
         LogRecord logged = new LogRecord(Level.SEVERE, "Running a shutdown task failed");
         logged.setLoggerName(logger);
         logged.setThrown(thrown);
-        return new InterruptedStartFilter().isLoggable(logged);
+        return new ShutdownLogFilter().isLoggable(logged);
     }
 }
