@@ -18,25 +18,32 @@ final class Hysteresis {
 
     private Diagnosis diagnosis = Diagnosis.WELL;
     private long holdNanos = HOLD_NANOS;
-    private long symptomFreeAt;
+
+    /// The time with symptoms minus that without. Lost packets come and go.
+    private long onsetNanos;
+
+    private long updatedAt;
     private long symptomAt;
     private long changedAt;
 
     Hysteresis(long nowNanos) {
-        symptomFreeAt = nowNanos;
+        updatedAt = nowNanos;
         changedAt = nowNanos;
     }
 
     Diagnosis update(Diagnosis symptom, long nowNanos) {
+        long elapsed = nowNanos - updatedAt;
+        updatedAt = nowNanos;
+        onsetNanos =
+                Math.clamp(onsetNanos + (symptom.isWell() ? -elapsed : elapsed), 0, ONSET_NANOS);
         if (symptom.isWell()) {
-            symptomFreeAt = nowNanos;
             if (!diagnosis.isWell()) {
                 recoverIfDue(nowNanos);
             }
         } else if (!diagnosis.isWell()) {
             diagnosis = symptom;
             symptomAt = nowNanos;
-        } else if (nowNanos - symptomFreeAt >= ONSET_NANOS) {
+        } else if (onsetNanos == ONSET_NANOS) {
             holdNanos = nowNanos - changedAt > MEMORY_NANOS ? HOLD_NANOS : holdNanos;
             diagnosis = symptom;
             symptomAt = nowNanos;

@@ -11,7 +11,10 @@ final class TypicalDelay {
     static final long UNKNOWN = -1;
 
     private static final long SECOND = 1_000_000_000;
-    private static final int SECONDS_KEPT = 5;
+
+    /// Five, and the one that has begun.
+    private static final int SECONDS_KEPT = 6;
+
     private static final int SECONDS_NEEDED = 3;
     private static final long EXPIRY_NANOS = 60 * SECOND;
 

@@ -4,7 +4,6 @@ import io.ridgeline.api.v1.DiskDetails;
 import io.ridgeline.api.v1.HealthFinding;
 import io.ridgeline.api.v1.PeerDetails;
 import io.ridgeline.engine.health.Diagnosis;
-
 import io.ridgeline.runtime.health.DiagnosisText;
 import io.ridgeline.runtime.health.HostHealth;
 import io.ridgeline.runtime.memory.MemoryShare;

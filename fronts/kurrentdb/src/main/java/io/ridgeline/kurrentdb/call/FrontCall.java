@@ -367,7 +367,11 @@ public final class FrontCall {
     }
 
     private void fail(StatusRuntimeException error) {
-        close(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
+        Metadata trailers = Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new);
+        if (error.getStatus().getCode() == Status.Code.UNAVAILABLE && isNodeAvoided()) {
+            Redirect.addTo(trailers, node, call.getAuthority());
+        }
+        close(error.getStatus(), trailers);
     }
 
     private synchronized void close(Status status, Metadata trailers) {
