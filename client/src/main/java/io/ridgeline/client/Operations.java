@@ -93,7 +93,7 @@ public final class Operations {
     }
 
     /// Makes another node the coordinator of a partition. Writes wait for a moment, but none fails.
-    /// The partition stays there until that node stops or fails.
+    /// The partition stays there until that node stops, fails or falls sick.
     ///
     /// @param partition its number
     /// @param node the name of a node that holds the partition and has caught up

@@ -58,7 +58,8 @@ public final class FaultTable implements Callable<Integer> {
     @Option(names = "--help", usageHelp = true, description = "prints this text")
     boolean wantsHelp;
 
-    private long healthyMillis;
+    private long healthyCommandMillis;
+    private long healthyDeliveryMillis;
 
     private FaultTable() {}
 
@@ -116,18 +117,28 @@ public final class FaultTable implements Callable<Integer> {
         Summary commands = java.commands(from, ended);
         Summary deliveries = java.deliveries(from, ended);
         Summary foreign = kurrentDb.commands(from, ended);
-        long worse = Math.max(commands.p99Millis(), deliveries.p99Millis());
-        healthyMillis = fault == HostFault.NONE ? worse : healthyMillis;
+        if (fault == HostFault.NONE) {
+            if (deliveries.p99Millis() == SteadyLoad.NEVER) {
+                throw new IOException("the application does not work on the healthy cluster");
+            }
+            healthyCommandMillis = commands.p99Millis();
+            healthyDeliveryMillis = deliveries.p99Millis();
+        }
+        long commandLimit = fault.limitMillis(healthyCommandMillis);
+        long deliveryLimit = fault.limitMillis(healthyDeliveryMillis);
         int failed = java.commands(began, ended).missing();
         int undelivered = java.deliveries(began, ended).missing();
-        boolean isMet = failed + undelivered == 0 && worse < fault.limitMillis(healthyMillis);
+        boolean isMet =
+                failed + undelivered == 0
+                        && commands.p99Millis() < commandLimit
+                        && deliveries.p99Millis() < deliveryLimit;
         System.out.printf(
                 "| %s | %s | %s | %s | %s | %s |%n",
                 fault.description(),
                 cell(commands, failed),
                 cell(deliveries, undelivered),
                 before == after ? "stays" : "moves",
-                isMet ? "met" : "missed",
+                "%d and %d: %s".formatted(commandLimit, deliveryLimit, isMet ? "met" : "missed"),
                 cell(foreign, kurrentDb.commands(began, ended).missing()));
         if (hasDetails) {
             System.err.printf("  from %s, with n%d as the coordinator:", time, before);

@@ -23,6 +23,8 @@ final class Hosts implements AutoCloseable {
     private final Network network = new Network();
     private final Map<Integer, Process> nodes = new ConcurrentHashMap<>();
 
+    private boolean isClosed;
+
     Hosts(Path checkout, Path work) {
         this.checkout = checkout;
         this.work = work;
@@ -76,7 +78,10 @@ final class Hosts implements AutoCloseable {
         return checkout.resolve("ridgeline").toString();
     }
 
-    private void launch(int host) throws IOException {
+    private synchronized void launch(int host) throws IOException {
+        if (isClosed) {
+            throw new IOException("interrupted");
+        }
         ProcessBuilder builder =
                 new ProcessBuilder(Network.on(host, List.of(script(), "start")))
                         .directory(work.resolve("cluster/n" + host).toFile())
@@ -158,6 +163,7 @@ final class Hosts implements AutoCloseable {
 
     @Override
     public synchronized void close() throws IOException {
+        isClosed = true;
         nodes.values().forEach(Process::destroyForcibly);
         nodes.values().forEach(Processes::stop);
         network.close();

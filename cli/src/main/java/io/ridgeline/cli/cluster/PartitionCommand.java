@@ -34,7 +34,7 @@ public final class PartitionCommand extends CommandGroup {
             footer = {
                 "",
                 "Writes wait for a moment, but none fails. The partition stays there until that node"
-                        + " stops or fails."
+                        + " stops, fails or falls sick."
             })
     static final class TransferCommand extends PartitionSubcommand {
 

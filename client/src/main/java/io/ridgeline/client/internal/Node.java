@@ -104,6 +104,11 @@ public final class Node {
         return isElsewhere(nowNanos) ? Math.max(pause, elsewhereUntilNanos - nowNanos) : pause;
     }
 
+    /// {@return whether its last call got no answer}
+    boolean hasFailed() {
+        return failures > 0;
+    }
+
     boolean isUnreachable() {
         return failures > 0 && unreachable;
     }

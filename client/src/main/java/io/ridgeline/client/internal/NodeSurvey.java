@@ -22,9 +22,13 @@ final class NodeSurvey {
             GetRoutingRequest.newBuilder().setHealthOnly(true).build();
     private static final int WITNESSES_MAX = 4;
 
+    private static final int EVICT_EVERY_TICKS = 100;
+
     private final Nodes nodes;
     private final Probes probes;
     private final Map<Node, ProbeHistory> histories = new HashMap<>();
+
+    private int ticks;
 
     NodeSurvey(Nodes nodes, Probes probes) {
         this.nodes = nodes;
@@ -47,6 +51,13 @@ final class NodeSurvey {
         }
         for (Node node : all) {
             judge(node, historyOf(node));
+        }
+        ticks = (ticks + 1) % EVICT_EVERY_TICKS;
+        if (ticks == 0 && all.stream().anyMatch(node -> !node.isShunned() && !node.hasFailed())) {
+            // Calls that have come back as a last resort would stay for good.
+            all.stream()
+                    .filter(Node::isShunned)
+                    .forEach(node -> node.calls.abandonEndless("other nodes are better"));
         }
         for (Node node : all) {
             if (historyOf(node).beginProbe(nowNanos)) {

@@ -4,6 +4,7 @@ import io.ridgeline.engine.health.HealthMessage.Echo;
 import io.ridgeline.engine.health.HealthMessage.Probe;
 import io.ridgeline.spi.NodeId;
 import java.util.Collection;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -22,6 +23,8 @@ public final class HostMonitor {
 
     /// A replica that barely keeps up must not send callers away again and again.
     private static final int BEHIND_HOLD_TICKS = 100;
+
+    private static final long STALLED_NANOS = 2_000_000_000;
 
     private final NodeId self;
     private final SortedMap<NodeId, ProbedLink> links = new TreeMap<>();
@@ -42,9 +45,17 @@ public final class HostMonitor {
         dueAt = nowNanos;
     }
 
-    /// A sync has ended, or is still running, after some time.
+    /// A sync has ended after some time.
     public void onSync(long nanos, long nowNanos) {
         syncs.add(nanos, nowNanos);
+    }
+
+    /// A sync has been running for some time. It counts only if it may never end, since it would
+    /// count again in each second.
+    public void onRunningSync(long nanos, long nowNanos) {
+        if (nanos > STALLED_NANOS) {
+            syncs.add(nanos, nowNanos);
+        }
     }
 
     /// A message of a peer has arrived.
@@ -135,13 +146,24 @@ public final class HostMonitor {
         return sick;
     }
 
+    /// {@return the peers that are sick or behind}
+    public Set<NodeId> unwellPeers() {
+        return symptoms.reports(peer -> peer.state() != HostState.WELL).keySet();
+    }
+
+    /// {@return whether a node is this one, or answers its probes}
+    public boolean reaches(NodeId node) {
+        ProbedLink link = links.get(node);
+        return node.equals(self) || (link != null && link.answers());
+    }
+
     /// {@return whether callers are better served elsewhere} A sick node keeps them if no peer is
     /// well (U6), unless it has lost a majority, of which it cannot know.
     ///
-    /// @param writesAlone whether it coordinates a partition that needs no other replica
-    public boolean shouldBeAvoided(boolean writesAlone) {
+    /// @param hasQuorum whether it still reaches a write quorum of some partition
+    public boolean shouldBeAvoided(boolean hasQuorum) {
         return !diagnosis.isWell()
-                && ((symptoms.hasLostMajority() && !writesAlone)
+                && ((symptoms.hasLostMajority() && !hasQuorum)
                         || !symptoms.reports(peer -> peer.state() == HostState.WELL).isEmpty());
     }
 }

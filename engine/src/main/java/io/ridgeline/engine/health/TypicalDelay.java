@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.ToLongFunction;
 
-/// The delay that was reached in three of the last five seconds with samples. A single hiccup,
+/// The delay that was reached in three of the last six seconds with samples. A single hiccup,
 /// however long, does not move it (U1).
 final class TypicalDelay {
     /// The result while there are too few samples.
@@ -12,7 +12,6 @@ final class TypicalDelay {
 
     private static final long SECOND = 1_000_000_000;
 
-    /// Five, and the one that has begun.
     private static final int SECONDS_KEPT = 6;
 
     private static final int SECONDS_NEEDED = 3;

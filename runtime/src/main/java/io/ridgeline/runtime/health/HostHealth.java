@@ -5,7 +5,6 @@ import io.ridgeline.engine.health.HealthMessage;
 import io.ridgeline.engine.health.HostLoad;
 import io.ridgeline.engine.health.HostMonitor;
 import io.ridgeline.engine.health.HostState;
-import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.cluster.PeerMessageType;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.NodeContext;
@@ -39,11 +38,11 @@ public final class HostHealth {
     /// Guarded by itself. Nothing is sent under that lock.
     private final HostMonitor monitor;
 
-    private volatile Verdict verdict = new Verdict(Diagnosis.WELL, Set.of(), false);
+    private volatile Verdict verdict = new Verdict(Diagnosis.WELL, Set.of(), Set.of());
 
     /// @param sick the nodes that should not coordinate
-    /// @param isAvoided whether callers should leave this node
-    private record Verdict(Diagnosis diagnosis, Set<NodeId> sick, boolean isAvoided) {}
+    /// @param avoided the nodes that callers should leave
+    private record Verdict(Diagnosis diagnosis, Set<NodeId> sick, Set<NodeId> avoided) {}
 
     /// @param endLongCalls ends all subscriptions and members with an error, without blocking
     public HostHealth(
@@ -107,35 +106,40 @@ public final class HostHealth {
 
     private void review(List<ShardLoop> loops, List<NodeId> peers, LoadMeter meter) {
         HostLoad load = meter.load(System.nanoTime());
-        for (ShardLoop loop : loops) {
-            long running = loop.activity().runningSyncNanos(System.nanoTime());
-            if (running > HostMonitor.INTERVAL_NANOS) {
-                onSync(running);
-            }
-        }
-        // The partitions are many, and matter only once the host is cut off.
-        boolean writesAlone = verdict.diagnosis().state() != HostState.CUT_OFF || writesAlone();
         HealthMessage probe;
         Verdict next;
         synchronized (monitor) {
+            long now = System.nanoTime();
+            loops.forEach(
+                    loop -> monitor.onRunningSync(loop.activity().runningSyncNanos(now), now));
             monitor.setBehind(loops.stream().anyMatch(loop -> loop.activity().isBehind()));
-            probe = monitor.onTimer(peers, load, System.nanoTime());
+            probe = monitor.onTimer(peers, load, now);
             next =
-                    new Verdict(
-                            monitor.diagnosis(),
-                            acts ? new HashSet<>(monitor.sickNodes()) : Set.of(),
-                            acts && monitor.shouldBeAvoided(writesAlone));
+                    acts
+                            ? new Verdict(monitor.diagnosis(), monitor.sickNodes(), avoided())
+                            : new Verdict(monitor.diagnosis(), Set.of(), Set.of());
         }
         peers.forEach(peer -> send(peer, probe));
         apply(next, loops);
     }
 
-    private boolean writesAlone() {
+    private Set<NodeId> avoided() {
+        Set<NodeId> avoided = new HashSet<>(monitor.unwellPeers());
+        // The partitions are many, and matter only once the host is cut off.
+        if (monitor.shouldBeAvoided(
+                monitor.diagnosis().state() != HostState.CUT_OFF || hasQuorum())) {
+            avoided.add(context.self());
+        }
+        return avoided;
+    }
+
+    private boolean hasQuorum() {
         return context.hasPartitions()
                 && context.partitions().all().stream()
-                        .map(Partition::published)
-                        .anyMatch(state ->
-                                state.role() == Role.COORDINATING && state.quorum().write() == 1);
+                        .filter(Partition::isLocal)
+                        .anyMatch(partition ->
+                                partition.replicas().stream().filter(monitor::reaches).count()
+                                        >= Math.max(1, partition.published().quorum().write()));
     }
 
     private void apply(Verdict next, List<ShardLoop> loops) {
@@ -151,7 +155,7 @@ public final class HostHealth {
         } else if (!isSick && last.diagnosis().state().isSick()) {
             LOG.info("this host is well again");
         }
-        if (next.isAvoided() && !last.isAvoided()) {
+        if (isAvoided() && !last.avoided().contains(context.self())) {
             // Later calls are served: their clients may know no other node.
             endLongCalls.accept(Refusal.unfit(context.self(), evidence));
         }
@@ -169,12 +173,11 @@ public final class HostHealth {
 
     /// {@return whether callers are better served by another node than by this one}
     public boolean isAvoided() {
-        return verdict.isAvoided();
+        return isAvoided(context.self());
     }
 
     /// {@return whether callers should avoid a node, which may be this one}
     public boolean isAvoided(NodeId node) {
-        Verdict current = verdict;
-        return node.equals(context.self()) ? current.isAvoided() : current.sick().contains(node);
+        return verdict.avoided().contains(node);
     }
 }

@@ -6,6 +6,8 @@ import java.util.function.LongConsumer;
 /// The syncs, the traffic and the lag of a [ShardLoop], which another thread collects. That thread
 /// never waits for the loop.
 public final class LoopActivity {
+    private static final long LONG_MAINTENANCE_NANOS = 150_000_000;
+
     private final AtomicLong diskBytes = new AtomicLong();
     private final AtomicLong networkBytes = new AtomicLong();
     private volatile LongConsumer onSynced = _ -> {};
@@ -38,9 +40,12 @@ public final class LoopActivity {
         return isBehind;
     }
 
-    /// Maintenance mostly has nothing to do, so it counts only while it is seen to be running.
-    void endMaintenance() {
+    /// Maintenance mostly has nothing to do, which says nothing about the disk.
+    void endMaintenance(long nowNanos) {
         isSyncing = false;
+        if (nowNanos - syncStartedAt > LONG_MAINTENANCE_NANOS) {
+            endSync(nowNanos);
+        }
     }
 
     void addDiskBytes(long bytes) {

@@ -497,7 +497,7 @@ public final class ShardLoop implements Ports {
             onStorageFailed(e);
             finishTurn(System.nanoTime(), 0, 0);
         } finally {
-            activity.endMaintenance();
+            activity.endMaintenance(System.nanoTime());
         }
     }
 

@@ -76,9 +76,7 @@ public final class SimHealth {
     }
 
     private void tick() {
-        if (node.runningSyncNanos() > HostMonitor.INTERVAL_NANOS) {
-            onSynced(node.runningSyncNanos());
-        }
+        monitor.onRunningSync(node.runningSyncNanos(), node.nowNanos());
         if (node.shard() != null) {
             monitor.setBehind(node.shard().isBehind());
         }

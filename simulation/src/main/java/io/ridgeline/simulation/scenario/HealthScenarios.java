@@ -78,6 +78,11 @@ final class HealthScenarios {
     private static void hiccups(ScenarioDriver driver) {
         SteadyWriter writer = new SteadyWriter(driver);
         writer.run(30, step -> driver.pause(driver.node(0), step % (6 * STEPS_PER_SECOND) < 8));
+        writer.run(
+                30,
+                step ->
+                        driver.node(0)
+                                .slowSyncs(step % (7 * STEPS_PER_SECOND) == 0 ? 1_200 * MILLI : 0));
         writer.requireCalm();
     }
 

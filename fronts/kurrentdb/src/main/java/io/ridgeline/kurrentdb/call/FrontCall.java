@@ -131,9 +131,9 @@ public final class FrontCall {
         return new LocalStore(this, stores.logIn(Caller.current()));
     }
 
-    /// {@return whether the node is sick or behind, so that its clients should leave}
-    boolean isNodeAvoided() {
-        return node.features().health().isAvoided();
+    /// {@return whether the node is sick or behind, and this client can move to another one}
+    boolean canRedirect() {
+        return Redirect.target(node, authority()).isPresent();
     }
 
     /// {@return the node's configuration}
@@ -368,8 +368,9 @@ public final class FrontCall {
 
     private void fail(StatusRuntimeException error) {
         Metadata trailers = Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new);
-        if (error.getStatus().getCode() == Status.Code.UNAVAILABLE && isNodeAvoided()) {
-            Redirect.addTo(trailers, node, call.getAuthority());
+        if (error.getStatus().getCode() == Status.Code.UNAVAILABLE) {
+            Redirect.target(node, authority())
+                    .ifPresent(address -> Redirect.addTo(trailers, address));
         }
         close(error.getStatus(), trailers);
     }

@@ -2,10 +2,12 @@ package io.ridgeline.kurrentdb.call;
 
 import io.grpc.Metadata;
 import io.ridgeline.runtime.context.RunningNode;
+import io.ridgeline.runtime.health.HostHealth;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.topology.Member;
 import java.util.Comparator;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Names another node in the error of a sick one. After a failed read or subscription, the Java
@@ -18,24 +20,30 @@ final class Redirect {
 
     private Redirect() {}
 
+    /// {@return the address to which a client should move; empty if it should stay}
+    ///
     /// @param authority the address that the client has used. Unless it is the advertised one, the
     ///   client is behind a proxy, and may not reach other nodes directly
-    static void addTo(Metadata trailers, Node node, @Nullable String authority) {
+    static Optional<String> target(Node node, @Nullable String authority) {
+        HostHealth health = node.features().health();
         RunningNode running = node.running();
-        if (running == null || !running.clientAddress(running.self().node()).equals(authority)) {
-            return;
+        if (!health.isAvoided()
+                || running == null
+                || !running.clientAddress(running.self().node()).equals(authority)) {
+            return Optional.empty();
         }
-        running.members().stream()
+        return running.members().stream()
                 .map(Member::node)
-                .filter(each -> !node.features().health().isAvoided(each))
+                .filter(each -> !health.isAvoided(each))
                 .sorted(Comparator.comparing((NodeId each) -> !running.isConnected(each)))
                 .map(running::clientAddress)
                 .filter(address -> address.matches(".+:\\d{1,5}"))
-                .findFirst()
-                .ifPresent(address -> {
-                    int colon = address.lastIndexOf(':');
-                    trailers.put(HOST, address.substring(0, colon));
-                    trailers.put(PORT, address.substring(colon + 1));
-                });
+                .findFirst();
+    }
+
+    static void addTo(Metadata trailers, String address) {
+        int colon = address.lastIndexOf(':');
+        trailers.put(HOST, address.substring(0, colon));
+        trailers.put(PORT, address.substring(colon + 1));
     }
 }

@@ -1,6 +1,7 @@
 package io.ridgeline.kurrentdb.call;
 
 import io.grpc.Deadline;
+import io.grpc.Status;
 import io.ridgeline.api.forms.ErrorKinds;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -59,11 +60,14 @@ public final class Retries {
     public void pauseOrThrow(RefusedException failure) {
         String code = failure.refusal().code().name();
         isOutcomeUnknown |= ErrorKinds.hasUnknownOutcome(code);
-        if (ErrorKinds.isTemporary(code) && call.isNodeAvoided()) {
-            // The client should look for another node, which it does not do after a timeout.
-            throw failure.refusal().code() == ErrorCode.TIMEOUT
-                    ? RefusedException.of(ErrorCode.INDETERMINATE, failure.refusal().message())
-                    : failure;
+        if (call.canRedirect()) {
+            // Only UNAVAILABLE makes the client move.
+            if (failure.refusal().code() == ErrorCode.TIMEOUT) {
+                throw RefusedException.of(ErrorCode.INDETERMINATE, failure.refusal().message());
+            } else if (failure.refusal().toException().getStatus().getCode()
+                    == Status.Code.UNAVAILABLE) {
+                throw failure;
+            }
         }
         if (!ErrorKinds.isTemporary(code)
                 || call.isNodeStopping()
