@@ -52,7 +52,6 @@ class ManagementRoutesTest {
                         "/q/health",
                         "/q/health/live",
                         "/q/health/ready",
-                        "/q/health/group/traffic",
                         "/q/health/started",
                         "/q/health/well",
                         "/q/health-ui",

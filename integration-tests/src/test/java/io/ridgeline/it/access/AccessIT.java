@@ -280,6 +280,7 @@ class AccessIT {
                 .isEqualTo(ServingStatus.SERVING);
         management().get("/q/health/live").then().statusCode(200);
         management().get("/q/health/ready").then().statusCode(200);
+        management().get("/q/health/group/traffic").then().statusCode(200);
         for (String path :
                 List.of(
                         "/q/health",

@@ -28,6 +28,7 @@ class PeerMessageTypeTest {
                                 Map.entry(0x45, "ERASURES"),
                                 Map.entry(0x4D, "HTTP_MEMBER"),
                                 Map.entry(0x4C, "SURVEY"),
+                                Map.entry(0x50, "HEALTH"),
                                 Map.entry(0x52, "HELLO"),
                                 Map.entry(0x53, "SCHEMAS"),
                                 Map.entry(0x54, "TRACE"),

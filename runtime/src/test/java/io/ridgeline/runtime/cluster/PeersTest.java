@@ -475,9 +475,10 @@ class PeersTest {
                                 + "0101"
                                 + "0000000000000000"
                                 + "00"
-                                + "01");
+                                + "03");
         assertThat(Hello.decode(encoded)).isEqualTo(hello("a", founding, null));
         assertThat(Hello.exchangesUsers(encoded)).isTrue();
+        assertThat(Hello.answersProbes(encoded)).isTrue();
 
         // Other releases end after the versions, after the start of the receiver, or after the
         // layout.
