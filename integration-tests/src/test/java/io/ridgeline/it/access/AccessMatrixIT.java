@@ -613,7 +613,7 @@ class AccessMatrixIT {
     @Test
     void eachRouteAdmitsItsCallersAndNoOthers() throws IOException {
         SortedMap<String, Audience> rows = new TreeMap<>();
-        put(rows, Audience.EVERYBODY, "GET /q/health", "live ready");
+        put(rows, Audience.EVERYBODY, "GET /q/health", "live ready group/traffic");
         put(rows, Audience.EVERYBODY, "GET /console", "index.html");
         put(
                 rows,
