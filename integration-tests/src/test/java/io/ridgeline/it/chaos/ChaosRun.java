@@ -108,7 +108,8 @@ public final class ChaosRun {
                                 nodes,
                                 network::link,
                                 launcher ->
-                                        launcher.with(
+                                        launcher.noticingSlowness()
+                                                .with(
                                                         "ridgeline.replicas",
                                                         Integer.toString(REPLICAS))
                                                 .with(

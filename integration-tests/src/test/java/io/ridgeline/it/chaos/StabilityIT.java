@@ -50,7 +50,7 @@ class StabilityIT {
                 LocalCluster.of(
                                 TestEnvironment.folder(StabilityIT.class, "cluster"),
                                 3,
-                                Node.Launcher::withoutHandBack)
+                                launcher -> launcher.withoutHandBack().noticingSlowness())
                         .start()) {
             cluster.logOnFailure(() -> run(cluster, random, restarts, calm));
         }

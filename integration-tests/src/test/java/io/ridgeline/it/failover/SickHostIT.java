@@ -54,7 +54,10 @@ class SickHostIT {
                         FOLDER,
                         3,
                         network::link,
-                        launcher -> launcher.withoutHandBack().with("ridgeline.partitions", "2"));
+                        launcher ->
+                                launcher.withoutHandBack()
+                                        .noticingSlowness()
+                                        .with("ridgeline.partitions", "2"));
         cluster.launcher(3).withoutHandOver();
         cluster.start();
         client = RidgelineClient.builder().servers(cluster.addresses()).timeout(PATIENCE).build();

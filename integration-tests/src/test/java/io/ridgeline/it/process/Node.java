@@ -204,6 +204,7 @@ public final class Node implements AutoCloseable {
 
     /// Settings for starting a node, which can be used repeatedly.
     public static final class Launcher {
+        private static final String SLOW = "ridgeline.health.slow";
         private final Path data;
         private final Map<String, String> environment = new HashMap<>();
         private final List<String> options = new ArrayList<>();
@@ -272,6 +273,11 @@ public final class Node implements AutoCloseable {
         /// founded.
         public Launcher withoutHandBack() {
             return with("ridgeline.timings.hand-back", "0s");
+        }
+
+        /// Lets the node take itself for sick as readily as in production.
+        public Launcher noticingSlowness() {
+            return with(SLOW, "40ms");
         }
 
         /// Lets a sick node keep its partitions and its callers.
@@ -345,6 +351,10 @@ public final class Node implements AutoCloseable {
                     .run(Duration.ofMinutes(5));
         }
 
+        private boolean isSet(String key) {
+            return options.stream().anyMatch(option -> option.startsWith("-D" + key + "="));
+        }
+
         private Command command(String verb) {
             List<String> arguments = new ArrayList<>();
             arguments.addAll(List.of(verb, "--json", "--data", data.toString()));
@@ -354,6 +364,11 @@ public final class Node implements AutoCloseable {
                             Integer.toString(port),
                             "--management-port",
                             Integer.toString(managementPort)));
+            // On a machine that is full of tests, any node may be starved, and so be sick. Earlier
+            // releases lack the key.
+            if (checkout == null && isSet("ridgeline.transport.type") && !isSet(SLOW)) {
+                arguments.add("-D" + SLOW + "=2s");
+            }
             arguments.addAll(options);
             Command command =
                     checkout == null

@@ -4,7 +4,6 @@ import io.ridgeline.api.v1.HealthFinding;
 import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.runtime.monitoring.NodeMonitor;
 import io.ridgeline.runtime.node.Node;
-import io.smallrye.health.api.HealthGroup;
 import io.smallrye.health.api.Wellness;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
@@ -21,8 +20,7 @@ import org.eclipse.microprofile.health.Startup;
 ///
 /// Orchestrators use startup (the data is recovered), readiness (see [Node#isReady]) and liveness
 /// (false if only a restart helps). Wellness is for people and alerts: it lists the findings of the
-/// [NodeMonitor], and is false if one is critical. The group `traffic` is for load balancers: it is
-/// false unless the node is ready, and while its host is sick and another one is well.
+/// [NodeMonitor], and is false if one is critical.
 @Singleton
 final class NodeHealth {
 
@@ -44,13 +42,6 @@ final class NodeHealth {
     @Readiness
     HealthCheck ready() {
         return () -> response("coordinated", node.isReady());
-    }
-
-    @Produces
-    @Singleton
-    @HealthGroup("traffic")
-    HealthCheck traffic() {
-        return () -> response("preferred", node.isReady() && !node.features().health().isAvoided());
     }
 
     @Produces
