@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kurrent.dbclient.KurrentDBClient;
 import io.kurrent.dbclient.KurrentDBConnectionString;
-import io.kurrent.dbclient.NotLeaderException;
+
 import io.kurrent.dbclient.Subscription;
 import io.kurrent.dbclient.SubscriptionListener;
 import io.kurrent.dbclient.proto.gossip.GossipGrpc;
@@ -156,7 +156,7 @@ class SickHostIT {
                     .failsWithin(PATIENCE)
                     .withThrowableThat()
                     .withMessageContainingAll("UNAVAILABLE", "node n1 is not well");
-            assertThat(dropped).succeedsWithin(PATIENCE).isInstanceOf(NotLeaderException.class);
+            assertThat(dropped).succeedsWithin(PATIENCE).asString().contains("UNAVAILABLE");
             foreign.shutdown().join();
             eventually(() -> {
                 assertThat(cluster.numbers())

@@ -14,6 +14,7 @@ import io.ridgeline.runtime.call.RequestLimiter;
 import io.ridgeline.runtime.call.TrackedCall;
 import io.ridgeline.runtime.call.UnreadResponse;
 import io.ridgeline.runtime.config.RidgelineConfig;
+import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.node.Node;
@@ -131,9 +132,13 @@ public final class FrontCall {
         return new LocalStore(this, stores.logIn(Caller.current()));
     }
 
-    /// {@return whether the node is sick or behind, and this client can move to another one}
-    boolean canRedirect() {
-        return Redirect.target(node, authority()).isPresent();
+    /// {@return whether the node is sick or behind, and this client can move to another one} A
+    /// client that has not used the advertised address is behind a proxy, and cannot.
+    boolean shouldMove() {
+        RunningNode running = node.running();
+        return node.features().health().isAvoided()
+                && running != null
+                && running.clientAddress(running.self().node()).equals(authority());
     }
 
     /// {@return the node's configuration}
@@ -367,12 +372,7 @@ public final class FrontCall {
     }
 
     private void fail(StatusRuntimeException error) {
-        Metadata trailers = Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new);
-        if (error.getStatus().getCode() == Status.Code.UNAVAILABLE) {
-            Redirect.target(node, authority())
-                    .ifPresent(address -> Redirect.addTo(trailers, address));
-        }
-        close(error.getStatus(), trailers);
+        close(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
     }
 
     private synchronized void close(Status status, Metadata trailers) {

@@ -60,7 +60,7 @@ public final class Retries {
     public void pauseOrThrow(RefusedException failure) {
         String code = failure.refusal().code().name();
         isOutcomeUnknown |= ErrorKinds.hasUnknownOutcome(code);
-        if (call.canRedirect()) {
+        if (call.shouldMove()) {
             // Only UNAVAILABLE makes the client move.
             if (failure.refusal().code() == ErrorCode.TIMEOUT) {
                 throw RefusedException.of(ErrorCode.INDETERMINATE, failure.refusal().message());
