@@ -446,10 +446,12 @@ class MonitoringIT {
         CompletableFuture<String> released = new CompletableFuture<>();
         try (Prometheus prometheus = new Prometheus(FOLDER, cluster.nodes());
                 ClusterLoad _ = ClusterLoad.start(cluster.addresses(), 1, PATIENCE);
+                // The shared client may leave a node after the other tests' faults, and a
+                // subscription
+                // cannot come back while its handler is blocked.
+                RidgelineClient own = RidgelineClient.connect(cluster.addresses());
                 Subscription _ =
-                        client.subscribe(Source.all())
-                                .name("billing")
-                                .start(_ -> released.join())) {
+                        own.subscribe(Source.all()).name("billing").start(_ -> released.join())) {
             eventually(() -> {
                 queries.removeIf(query -> !prometheus.query(query).isEmpty());
                 assertThat(queries).as("queries without data").isEmpty();
