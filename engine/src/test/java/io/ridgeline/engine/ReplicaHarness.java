@@ -52,6 +52,7 @@ final class ReplicaHarness {
     final MemoryBucket bucket = new MemoryBucket(2);
     final RecordingPorts ports = new RecordingPorts();
     final List<AppendResult> answers = new ArrayList<>();
+    final HybridClock clock = new HybridClock(0, () -> 0, () -> 0);
     final Shard shard;
     final UUID diskB;
     long now = 1_000_000_000L;
@@ -84,7 +85,7 @@ final class ReplicaHarness {
                         bucket,
                         ports,
                         new Random(1),
-                        new HybridClock(0, () -> 0, () -> 0),
+                        clock,
                         0);
         shard.start(now);
         turn();

@@ -1,11 +1,13 @@
 package io.ridgeline.engine.context;
 
+import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.transport.Lane;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// The outputs of a shard. They are called on the shard's thread, and must not block, throw or call
 /// the shard.
@@ -19,6 +21,13 @@ public interface Ports {
 
     /// The state of a partition has changed. Called at most once per partition and turn.
     void published(PartitionId partition, PartitionView state);
+
+    /// Linearizable reads of a partition may be served up to an index from now on, without a
+    /// request to the shard. Other threads must see this before the call returns. An owner that
+    /// ignores it just has to ask.
+    ///
+    /// @param index null if reads must ask again
+    default void readIndexAnnounced(PartitionId partition, ReadIndexResult.@Nullable Ready index) {}
 
     /// A time is closed, which `Shard.onCloseWanted` has asked for. The partition need not have a
     /// replica here, and closed times may arrive out of order.

@@ -3,6 +3,7 @@ package io.ridgeline.engine.context;
 import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.message.Message;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.engine.settings.Timings;
@@ -11,6 +12,7 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.transport.Lane;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// The surroundings of one replica: its settings, the time, and ways to act. Implemented by the
 /// shard and called on its thread.
@@ -83,6 +85,9 @@ public interface ReplicaContext {
 
     /// Tells readers at the end of this turn what has changed: watermark, coordinator or role.
     void publish();
+
+    /// Tells readers at once up to where they may serve linearizable reads; null if they must ask.
+    void announceReadIndex(ReadIndexResult.@Nullable Ready index);
 
     /// Gathers a message to another node. It leaves at the end of the turn.
     void send(NodeId to, Lane lane, Message message);

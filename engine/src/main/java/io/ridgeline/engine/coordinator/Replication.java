@@ -158,7 +158,8 @@ public final class Replication {
         return progress.level ? Degradation.NONE : Degradation.BEHIND;
     }
 
-    boolean isAlone() {
+    /// {@return whether there is no other replica, not even a learner}
+    public boolean isAlone() {
         return byNode.isEmpty();
     }
 

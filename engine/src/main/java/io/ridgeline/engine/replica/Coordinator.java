@@ -67,6 +67,7 @@ public final class Coordinator extends RoleState {
     private final Rounds rounds;
     private final Sequencer sequencer;
     private final KeyLocks locks;
+    private final StandingReadIndex standingReadIndex;
     private final ConfigurationChanges configurationChanges;
     private final QuorumAdaptation adaptation;
     private final MemberChanges memberChanges;
@@ -111,6 +112,7 @@ public final class Coordinator extends RoleState {
                 new Replication(log, host, replica.detector, host.budgets().recentBytes());
         this.rounds = new Rounds(log, host, replication);
         this.locks = new KeyLocks(log, host);
+        this.standingReadIndex = new StandingReadIndex(log, host, replication, locks);
         this.sequencer =
                 new Sequencer(
                         log,
@@ -329,12 +331,19 @@ public final class Coordinator extends RoleState {
         long index = log.memberships().confirmedIndex(this::durable);
         if (index > log.watermark().index() && index >= epochStart) {
             log.confirm(index);
+            reviewReadIndex();
             if (waiters.publishIfMoved()) {
                 if (!hasLeft) {
                     onConfirmed();
                 }
                 waiters.answer();
             }
+        }
+    }
+
+    private void reviewReadIndex() {
+        if (isEpochConfirmed && !hasLeft) {
+            standingReadIndex.review();
         }
     }
 
@@ -490,6 +499,7 @@ public final class Coordinator extends RoleState {
 
     @Override
     public void endTurn() {
+        reviewReadIndex();
         rounds.endTurn();
         countRounds();
         replication.endTurn();
@@ -542,6 +552,7 @@ public final class Coordinator extends RoleState {
     @Override
     void onLeft() {
         hasLeft = true;
+        standingReadIndex.withdraw();
         replication.end();
         locks.end();
     }

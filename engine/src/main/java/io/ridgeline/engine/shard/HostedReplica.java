@@ -15,6 +15,7 @@ import io.ridgeline.engine.replica.StatusReporter;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.reshard.Resharding;
 import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.engine.state.ClosedTime;
@@ -184,6 +185,11 @@ final class HostedReplica implements ReplicaHost {
         isPublishDue = true;
         shard.resharding().onChanged(partition);
         touch();
+    }
+
+    @Override
+    public void announceReadIndex(ReadIndexResult.@Nullable Ready index) {
+        shard.ports().readIndexAnnounced(partition, index);
     }
 
     @Override

@@ -138,6 +138,11 @@ public final class KeyLocks {
         return lastUnlockIndex;
     }
 
+    /// {@return whether no read has to wait: no key is locked, and all outcomes are confirmed}
+    public boolean areSettled() {
+        return isLoaded && byKey.isEmpty() && lastUnlockIndex <= log.watermark().index();
+    }
+
     /// Lets a write wait if another attempt has locked its key (T4).
     ///
     /// @return whether it waits or was refused

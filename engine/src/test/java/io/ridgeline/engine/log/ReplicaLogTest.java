@@ -13,6 +13,7 @@ import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.message.Message;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
+import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.engine.settings.ShardSettings;
@@ -34,6 +35,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// The log keeps its members and its own standing among them, which must follow every change.
@@ -219,6 +221,9 @@ class ReplicaLogTest {
 
         @Override
         public void awaitSync() {}
+
+        @Override
+        public void announceReadIndex(ReadIndexResult.@Nullable Ready index) {}
 
         @Override
         public void publish() {}

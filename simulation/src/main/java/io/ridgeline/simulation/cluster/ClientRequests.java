@@ -177,6 +177,12 @@ public final class ClientRequests {
                     }
                     answered.accept(result);
                 };
+        ReadIndexResult.Ready standing = node.standingReadIndex(partition);
+        if (standing != null && level instanceof ReadIndexRequest.Level.Linearizable) {
+            cluster.coverage().count("read.standing");
+            node.submit((_, _) -> reply.accept(standing));
+            return;
+        }
         node.submit((shard, now) ->
                 shard.onReadIndex(
                         new ReadIndexRequest(partition, level, now + timeoutNanos, reply), now));

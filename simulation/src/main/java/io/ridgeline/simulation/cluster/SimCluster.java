@@ -6,6 +6,7 @@ import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.lineage.SlotSet;
+import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.engine.settings.MemoryShares;
@@ -541,6 +542,14 @@ public final class SimCluster {
                     index -> node.storage().isDamaged(partition, index));
             node.publish(partition, state);
             log(node, () -> "publishes p" + partition + " " + state);
+        }
+
+        @Override
+        public void readIndexAnnounced(
+                PartitionId partition, ReadIndexResult.@Nullable Ready index) {
+            if (node.generation() == generation) {
+                node.announce(partition, index);
+            }
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.ridgeline.simulation.cluster;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.context.HybridClock;
 import io.ridgeline.engine.context.NodeClock;
+import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionView;
@@ -52,6 +53,7 @@ public final class SimNode {
     private final long syncNanos;
     private final Deque<Input> inbox = new ArrayDeque<>();
     private final SortedMap<PartitionId, PartitionView> published = new TreeMap<>();
+    private final SortedMap<PartitionId, ReadIndexResult.Ready> readIndexes = new TreeMap<>();
     private final Set<PartitionId> begun = new HashSet<>();
     private final Map<PartitionId, ClosedTime> closed = new HashMap<>();
     private final WallClock wall;
@@ -170,6 +172,15 @@ public final class SimNode {
         published.put(partition, state);
     }
 
+    /// {@return the read index that the process has announced to readers, or null}
+    public ReadIndexResult.@Nullable Ready standingReadIndex(PartitionId partition) {
+        return readIndexes.get(partition);
+    }
+
+    void announce(PartitionId partition, ReadIndexResult.@Nullable Ready index) {
+        readIndexes.compute(partition, (_, _) -> index);
+    }
+
     /// {@return whether the process knows that a child owns its slots}
     public boolean hasBegun(PartitionId child) {
         return begun.contains(child);
@@ -267,6 +278,7 @@ public final class SimNode {
         maintenanceDue = false;
         inbox.clear();
         published.clear();
+        readIndexes.clear();
         submit((s, now) -> s.start(now));
     }
 
@@ -277,6 +289,7 @@ public final class SimNode {
         health = null;
         inbox.clear();
         published.clear();
+        readIndexes.clear();
         begun.clear();
         closed.clear();
         storage.onProcessEnd();

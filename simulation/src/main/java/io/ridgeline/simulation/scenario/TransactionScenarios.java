@@ -74,6 +74,14 @@ final class TransactionScenarios {
                         "NO_UNILATERAL_ABORT",
                         "READS_WAIT_FOR_PREPARES"),
                 scenario(
+                        "H19: a read meets a lock on the only replica",
+                        TransactionScenarios::lockOnOnlyReplica,
+                        "STANDING_READ_WITHOUT_LOCKS"),
+                scenario(
+                        "H19: the only replica gets company, and is cut off",
+                        TransactionScenarios::onlyReplicaIsDeposed,
+                        "STANDING_READ_ONLY_ALONE"),
+                scenario(
                         "T2: a write meets a part with only conditions",
                         TransactionScenarios::onlyConditions,
                         "CONDITIONS_LOCK"),
@@ -177,6 +185,41 @@ final class TransactionScenarios {
         driver.append(b, driver.operation(X));
         driver.appendAcknowledged(b);
         driver.run(5);
+    }
+
+    private void lockOnOnlyReplica() {
+        leaveOnlyOneReplica();
+        Attempt attempt = prepared(create(true), a);
+        attempt.expect(Appended.class, a, Kind.DECIDE);
+        driver.read(a, new ReadIndexRequest.Level.Linearizable(X));
+        attempt.expect(Appended.class, a, Kind.COMMIT);
+        requireStandingRead();
+    }
+
+    private void onlyReplicaIsDeposed() {
+        leaveOnlyOneReplica();
+        driver.move(a, b, driver.otherThan(a, b));
+        driver.isolate(a);
+        takeOver(b);
+        driver.appendAcknowledged(b);
+        driver.read(a);
+        driver.run(1);
+    }
+
+    private void leaveOnlyOneReplica() {
+        driver.move(a);
+        driver.appendAcknowledged(a);
+        requireStandingRead();
+    }
+
+    private void requireStandingRead() {
+        long before = driver.count("read.standing");
+        driver.read(a);
+        ScenarioDriver.require(
+                driver.count("read.standing") > before,
+                "the only replica serves reads without its shard",
+                "the read had to ask");
+        driver.run(0.1);
     }
 
     private void onlyConditions() {
