@@ -3,6 +3,7 @@ package io.ridgeline.storage.file;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.disk.Mapping;
+import io.ridgeline.storage.file.disk.PageLoader;
 import io.ridgeline.storage.file.index.EntryLocations;
 import io.ridgeline.storage.file.manifest.Manifest;
 import io.ridgeline.storage.file.segment.CompactedFile;
@@ -28,6 +29,13 @@ import org.jspecify.annotations.Nullable;
 /// all other work (decision 12).
 final class SegmentFileCache implements AutoCloseable {
     private static final int FILES_MAX = 256;
+
+    /// A result with this many entries, at this mean distance or less, is a part of a scan. The
+    /// entries between them belong to other partitions, whose readers will need them, too.
+    private static final int SCAN_ENTRIES_MIN = 32;
+
+    private static final int SCAN_DISTANCE_BYTES_MAX = 64 << 10;
+
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private static final class OpenFile {
@@ -37,7 +45,8 @@ final class SegmentFileCache implements AutoCloseable {
         final @Nullable CompactedFile compacted;
 
         final Mapping mapping = new Mapping();
-        @Nullable MemorySegment mapped;
+        volatile @Nullable MemorySegment mapped;
+        PageLoader pages = new PageLoader(MemorySegment.NULL);
         boolean hasMappingFailed;
         boolean isReplaced;
         int users;
@@ -49,7 +58,9 @@ final class SegmentFileCache implements AutoCloseable {
 
         void map() {
             try {
-                mapped = mapping.map(file);
+                MemorySegment whole = mapping.map(file);
+                pages = new PageLoader(whole);
+                mapped = whole;
             } catch (IOException e) {
                 // The number of mappings is limited. The file can be read without one.
                 hasMappingFailed = true;
@@ -75,8 +86,10 @@ final class SegmentFileCache implements AutoCloseable {
             if (count == 0) {
                 return 0;
             }
-            Mapping.access(
-                    () -> MemorySegment.ofBuffer(to).copyFrom(source.asSlice(offset, count)));
+            Mapping.access(() -> {
+                pages.load(offset, count);
+                return MemorySegment.ofBuffer(to).copyFrom(source.asSlice(offset, count));
+            });
             to.position(to.position() + count);
             return count;
         }
@@ -179,8 +192,14 @@ final class SegmentFileCache implements AutoCloseable {
     }
 
     private static ByteBuffer copy(EntryLocations locations, List<OpenFile> sources, byte[] to) {
+        boolean isScan = isScan(locations);
         int at = 0;
         for (int i = 0; i < sources.size(); i++) {
+            if (!isScan) {
+                sources.get(i)
+                        .pages
+                        .load(Location.offset(locations.location(i)), locations.length(i));
+            }
             MemorySegment.copy(
                     Objects.requireNonNull(sources.get(i).mapped),
                     ValueLayout.JAVA_BYTE,
@@ -191,6 +210,18 @@ final class SegmentFileCache implements AutoCloseable {
             at += locations.length(i);
         }
         return ByteBuffer.wrap(to);
+    }
+
+    /// {@return whether the kernel should read ahead for a result}
+    private static boolean isScan(EntryLocations locations) {
+        if (locations.count() < SCAN_ENTRIES_MIN) {
+            return false;
+        }
+        long first = locations.location(0);
+        long last = locations.location(SCAN_ENTRIES_MIN - 1);
+        return Location.segment(first) == Location.segment(last)
+                && Math.abs(Location.offset(last) - Location.offset(first))
+                        <= SCAN_ENTRIES_MIN * SCAN_DISTANCE_BYTES_MAX;
     }
 
     private synchronized void releaseAll(List<OpenFile> sources) {

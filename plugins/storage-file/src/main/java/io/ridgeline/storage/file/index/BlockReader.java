@@ -3,6 +3,7 @@ package io.ridgeline.storage.file.index;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.disk.Mapping;
+import io.ridgeline.storage.file.disk.PageLoader;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -55,6 +56,7 @@ final class BlockReader implements AutoCloseable {
     private final String path;
     private final Mapping mapping = new Mapping();
     private final MemorySegment bytes;
+    private final PageLoader pages;
     private final ByteBuffer summary;
     private final long rowCount;
     private final long blockCount;
@@ -69,6 +71,7 @@ final class BlockReader implements AutoCloseable {
         boolean opened = false;
         try (DiskFile file = disk.openForReading(path)) {
             bytes = mapping.map(file);
+            pages = new PageLoader(bytes);
             long footer = bytes.byteSize() - FOOTER_BYTES;
             if (footer < 0) {
                 throw damaged("footer");
@@ -213,6 +216,18 @@ final class BlockReader implements AutoCloseable {
         if (at < 0 || at > directory - HEADER_BYTES) {
             throw damaged("directory");
         }
+        // The directory and the Bloom filter are small and always needed, so they may be read
+        // ahead.
+        long next =
+                number + 1 < blockCount
+                        ? bytes.get(LONG, entry + DIRECTORY_ENTRY_BYTES + 16)
+                        : directory;
+        pages.load(
+                at,
+                Math.clamp(
+                        Math.min(next, directory) - at,
+                        HEADER_BYTES,
+                        HEADER_BYTES + CONTENT_BYTES_MAX));
         int length = bytes.get(INT, at + 4);
         if (length < 0 || length > Math.min(CONTENT_BYTES_MAX, directory - HEADER_BYTES - at)) {
             throw damaged("block " + number);
