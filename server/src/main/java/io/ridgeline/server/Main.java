@@ -33,6 +33,9 @@ public final class Main {
     private static final int USAGE = 2;
     private static final String CLUSTER_TRANSPORT = "libp2p";
 
+    /// The gRPC server has one event loop for each two processors, up to this number.
+    private static final int GRPC_LOOPS_MAX = 8;
+
     private Main() {}
 
     /// Runs a command. The exit code is 0 for success, 1 for an error, and 2 for invalid arguments.
@@ -128,6 +131,13 @@ public final class Main {
         // service for a port.
         System.setProperty("ridgeline.port", Integer.toString(port));
         System.setProperty("ridgeline.management-port", Integer.toString(values.managementPort()));
+        System.setProperty(
+                "io.ridgeline.grpc-loops",
+                Integer.toString(
+                        Math.clamp(
+                                Runtime.getRuntime().availableProcessors() / 2,
+                                1,
+                                GRPC_LOOPS_MAX)));
         TlsProperties.of(values.tls()).forEach(System::setProperty);
         values.tracing()
                 .endpoint()

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class ShutdownLogFilter implements Filter {
     private static final String TASKS = "io.quarkus.runtime.StartupContext";
 
+    private static final String STREAMS = "io.grpc.netty.NettyServerStream";
     private static final String CALLS =
             "io.quarkus.grpc.runtime.supports.context.GrpcDuplicatedContextGrpcInterceptor";
 
@@ -26,7 +27,10 @@ public final class ShutdownLogFilter implements Filter {
                 record.getThrown() instanceof IllegalStateException e
                         && String.valueOf(e.getMessage())
                                 .startsWith("ArC container not initialized");
-        return (lacksBeans || CALLS.equals(record.getLoggerName())) && NodeExit.isSignalled();
+        return (lacksBeans
+                        || CALLS.equals(record.getLoggerName())
+                        || STREAMS.equals(record.getLoggerName()))
+                && NodeExit.isSignalled();
     }
 
     private static boolean isInterrupt(@Nullable Throwable thrown) {

@@ -1,11 +1,13 @@
 package io.ridgeline.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quarkus.test.common.QuarkusTestResource;
 import io.quarkus.test.junit.QuarkusTest;
@@ -108,6 +110,20 @@ class SubscribeApiTest {
         assertThat(history).extracting(RecordedEvent::getVersion).containsExactly(0L, 1L, 2L);
         append(2);
         assertThat(take(frames, 2)).extracting(RecordedEvent::getVersion).containsExactly(3L, 4L);
+    }
+
+    @Test
+    void aStartBeyondTheEndIsRefused() {
+        append(1);
+        SubscribeRequest.Builder request = ofStream();
+        request.getStreamBuilder().setFromVersion(5);
+
+        assertThatThrownBy(() -> subscribe(request).next())
+                .isInstanceOfSatisfying(
+                        StatusRuntimeException.class,
+                        e ->
+                                assertThat(e.getStatus().getCode())
+                                        .isEqualTo(Status.Code.OUT_OF_RANGE));
     }
 
     @Test

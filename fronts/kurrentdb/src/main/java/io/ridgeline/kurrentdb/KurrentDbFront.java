@@ -10,6 +10,7 @@ import io.quarkus.grpc.runtime.config.GrpcServerConfiguration;
 import io.ridgeline.kurrentdb.call.ClientErrors;
 import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.call.KurrentMethod;
+import io.ridgeline.kurrentdb.call.RequestHandler;
 import io.ridgeline.kurrentdb.discovery.Gossip;
 import io.ridgeline.kurrentdb.discovery.ServerFeatures;
 import io.ridgeline.kurrentdb.persistent.SubscriptionCommands;
@@ -22,10 +23,12 @@ import io.ridgeline.kurrentdb.write.DeleteCall;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.wire.ByteArrayMarshaller;
+import io.ridgeline.runtime.wire.EncodedMessage;
 import io.vertx.grpc.VertxServerBuilder;
 import jakarta.inject.Singleton;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// Adds the services of KurrentDB to the node's gRPC server.
 @Singleton
@@ -53,7 +56,7 @@ final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder
                                                     headers,
                                                     node,
                                                     stores,
-                                                    front -> serve(each, front))
+                                                    front -> handlerOf(each, front))
                                     : refusing(
                                             "this node does not serve clients of KurrentDB: ridgeline.kurrentdb.enabled is false"));
         }
@@ -68,40 +71,52 @@ final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder
         services.values().forEach(service -> server.addService(service.build()));
     }
 
-    private void serve(KurrentMethod method, FrontCall call) {
-        switch (method) {
-            case GET_SUPPORTED_METHODS -> ServerFeatures.serve(call);
-            case GOSSIP -> Gossip.serve(call, node);
-            case READ -> ReadCall.serve(call);
-            case APPEND -> AppendCall.serve(call);
-            case BATCH_APPEND -> BatchAppendCall.serve(call);
-            case DELETE -> DeleteCall.delete(call);
-            case TOMBSTONE -> DeleteCall.tombstone(call);
-            case APPEND_SESSION -> AppendSessionCall.serve(call);
-            case PERSISTENT_READ -> SubscriptionConsumer.serve(call);
-            case PERSISTENT_CREATE -> new SubscriptionCommands(call).create();
-            case PERSISTENT_UPDATE -> new SubscriptionCommands(call).update();
-            case PERSISTENT_DELETE -> new SubscriptionCommands(call).delete();
-            case PERSISTENT_GET_INFO -> new SubscriptionCommands(call).getInfo();
-            case PERSISTENT_LIST -> new SubscriptionCommands(call).list();
-            case PERSISTENT_REPLAY_PARKED -> new SubscriptionCommands(call).replayParked();
+    private RequestHandler handlerOf(KurrentMethod method, FrontCall call) {
+        return switch (method) {
+            case READ -> call.afterRequest(() -> ReadCall.begin(call));
+            case APPEND -> new AppendCall(call);
+            case BATCH_APPEND -> new BatchAppendCall(call);
+            case APPEND_SESSION -> new AppendSessionCall(call);
+            case GET_SUPPORTED_METHODS -> blocking(call, ServerFeatures::serve);
+            case GOSSIP -> blocking(call, _ -> Gossip.serve(call, node));
+            case DELETE -> blocking(call, DeleteCall::delete);
+            case TOMBSTONE -> blocking(call, DeleteCall::tombstone);
+            case PERSISTENT_READ -> blocking(call, SubscriptionConsumer::serve);
+            case PERSISTENT_CREATE -> command(call, SubscriptionCommands::create);
+            case PERSISTENT_UPDATE -> command(call, SubscriptionCommands::update);
+            case PERSISTENT_DELETE -> command(call, SubscriptionCommands::delete);
+            case PERSISTENT_GET_INFO -> command(call, SubscriptionCommands::getInfo);
+            case PERSISTENT_LIST -> command(call, SubscriptionCommands::list);
+            case PERSISTENT_REPLAY_PARKED -> command(call, SubscriptionCommands::replayParked);
             case PERSISTENT_RESTART_SUBSYSTEM ->
-                    throw ClientErrors.unsupported(
-                            "persistent subscriptions are consumer groups, which need no restart; see 'ridgeline group list' for their state");
-        }
+                    blocking(
+                            call,
+                            _ -> {
+                                throw ClientErrors.unsupported(
+                                        "persistent subscriptions are consumer groups, which need no restart; see 'ridgeline group list' for their state");
+                            });
+        };
+    }
+
+    private static RequestHandler blocking(FrontCall call, Consumer<FrontCall> serve) {
+        return call.afterRequest(() -> call.finishOnThread(() -> serve.accept(call)));
+    }
+
+    private static RequestHandler command(FrontCall call, Consumer<SubscriptionCommands> command) {
+        return blocking(call, _ -> command.accept(new SubscriptionCommands(call)));
     }
 
     /// The handlers parse the bytes, so that they can say why a message is malformed.
-    private static MethodDescriptor<byte[], byte[]> describe(
+    private static MethodDescriptor<byte[], EncodedMessage> describe(
             String service, String method, MethodType type) {
         return MethodDescriptor.newBuilder(
-                        ByteArrayMarshaller.MARSHALLER, ByteArrayMarshaller.MARSHALLER)
+                        ByteArrayMarshaller.MARSHALLER, EncodedMessage.MARSHALLER)
                 .setFullMethodName(MethodDescriptor.generateFullMethodName(service, method))
                 .setType(type)
                 .build();
     }
 
-    private static ServerCallHandler<byte[], byte[]> refusing(String message) {
+    private static ServerCallHandler<byte[], EncodedMessage> refusing(String message) {
         return (call, _) -> {
             ClientErrors.unsupported(message).refusal().end(call::close);
             return new ServerCall.Listener<>() {};

@@ -57,6 +57,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
@@ -71,7 +72,11 @@ class KurrentDbIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final Path folder = TestEnvironment.folder(KurrentDbIT.class, "node");
-    private final Node node = Node.on(folder.resolve("data")).start();
+
+    /// Has several event loops, like a node on a larger machine.
+    private final Node node =
+            Node.on(folder.resolve("data")).with("quarkus.grpc.server.instances", "3").start();
+
     private final KurrentDBClient client = connect(node);
     private final RidgelineClient ridgeline = RidgelineClient.connect("127.0.0.1:" + node.port());
 
@@ -596,6 +601,25 @@ class KurrentDbIT {
                         KurrentDbCalls.call(
                                 node.channel(), StreamsGrpc.getAppendMethod(), malformed))
                 .containsOnly(Status.Code.INVALID_ARGUMENT);
+    }
+
+    /// More than a call may have unanswered, so that it pauses.
+    @Test
+    void pipelinedAppendsKeepTheirOrderAndFreeTheirMemory() {
+        List<Long> revisions = LongStream.range(0, 1_000).boxed().toList();
+
+        assertThat(
+                        KurrentDbCalls.call(
+                                node.channel(),
+                                StreamsGrpc.getBatchAppendMethod(),
+                                revisions.stream()
+                                        .map(revision ->
+                                                KurrentDbCalls.batchedAppend("pipelined", revision))
+                                        .toList()))
+                .isEqualTo(Status.Code.OK);
+
+        assertThat(revisions("pipelined")).isEqualTo(revisions);
+        Awaitility.await("free memory").atMost(PATIENCE).until(() -> requestBytes() == 0);
     }
 
     private double requestBytes() {

@@ -255,6 +255,24 @@ public final class KurrentDbCalls {
                         .build());
     }
 
+    /// {@return the message of a `BatchAppend` call that appends one event at a revision}
+    public static BatchAppendReq batchedAppend(String stream, long revision) {
+        BatchAppendReq.Options.Builder options =
+                BatchAppendReq.Options.newBuilder().setStreamIdentifier(identifier(stream));
+        return BatchAppendReq.newBuilder()
+                .setCorrelationId(newId())
+                .setIsFinal(true)
+                .setOptions(
+                        revision == 0
+                                ? options.setNoStream(Empty.getDefaultInstance())
+                                : options.setStreamPosition(revision - 1))
+                .addProposedMessages(
+                        BatchAppendReq.ProposedMessage.newBuilder()
+                                .setId(newId())
+                                .putAllMetadata(systemMetadata("Happened")))
+                .build();
+    }
+
     private static AppendRequest records(String stream) {
         return AppendRequest.newBuilder()
                 .setStream(stream)

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// The appends of one request message that go to the same shard, submitted together.
@@ -61,15 +62,16 @@ final class AppendBatch implements ShardInput {
         traced.put(append, write);
     }
 
-    void submit() {
+    /// Submits the batch.
+    ///
+    /// @param eventLoop the calling thread, if it may do the work of an idle shard
+    void submit(@Nullable Executor eventLoop) {
         admission.count(appends, bytes);
-        loop.submit(this);
-    }
-
-    /// Submits the batch, or executes it on the calling thread if the shard is idle.
-    void submitOrRun() {
-        admission.count(appends, bytes);
-        loop.submitOrRun(this);
+        if (eventLoop == null) {
+            loop.submit(this);
+        } else {
+            loop.submitOrRunLater(this, eventLoop);
+        }
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoop;
+import io.ridgeline.runtime.thread.EventLoops;
 import io.ridgeline.runtime.time.SharedClock;
 import io.ridgeline.runtime.trace.TracedWrite;
 import io.ridgeline.spi.NodeId;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -102,14 +104,9 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
 
         /// Submits the appends to their shards. Their answers may arrive before this returns, so
         /// the call must have queued the appends already.
-        ///
-        /// @param mayRunHere whether the calling thread may do the work of an idle shard
-        void submit(boolean mayRunHere) {
-            if (mayRunHere && batches.size() == 1) {
-                batches.forEach(AppendBatch::submitOrRun);
-            } else {
-                batches.forEach(AppendBatch::submit);
-            }
+        void submit() {
+            Executor eventLoop = batches.size() == 1 ? EventLoops.current() : null;
+            batches.forEach(batch -> batch.submit(eventLoop));
         }
     }
 

@@ -56,7 +56,6 @@ public final class AppendService {
 
     /// Checks an `AppendRequest`, and passes it to its shard.
     ///
-    /// @param mayRunHere whether the calling thread may do the work of an idle shard
     /// @param result gets the `AppendResponse`, or a [RefusedException]
     /// @return completes once a later append cannot overtake it
     /// @throws RefusedException if it is malformed
@@ -64,7 +63,6 @@ public final class AppendService {
             byte[] message,
             CallAccess caller,
             long deadlineNanos,
-            boolean mayRunHere,
             CompletableFuture<EncodedMessage> result) {
         List<ParsedAppend> parsed;
         try {
@@ -80,14 +78,13 @@ public final class AppendService {
         return (dependencies.check().isNeeded(parsed)
                         ? dependencies.check().check(parsed)
                         : CompletableFuture.completedFuture(parsed))
-                .thenAccept(checked -> route(checked, caller, deadlineNanos, mayRunHere, result));
+                .thenAccept(checked -> route(checked, caller, deadlineNanos, result));
     }
 
     private void route(
             List<ParsedAppend> appends,
             CallAccess caller,
             long deadlineNanos,
-            boolean mayRunHere,
             CompletableFuture<EncodedMessage> result) {
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
         AppendRouter.RoutedAppends routed =
@@ -105,7 +102,7 @@ public final class AppendService {
         if (routed.hasRefusals()) {
             answered.complete(true);
         } else {
-            routed.submit(mayRunHere);
+            routed.submit();
         }
     }
 

@@ -147,7 +147,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         boolean hasRefusals = routed.hasRefusals();
         pending.addAll(routed.appends());
         validating = false;
-        routed.submit(true);
+        routed.submit();
         boolean pause =
                 waiting >= dependencies.callAppendsMax()
                         || waitingBytes >= dependencies.callBytesMax();

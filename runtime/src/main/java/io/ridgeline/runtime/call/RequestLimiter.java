@@ -72,16 +72,11 @@ public final class RequestLimiter extends ServerStreamTracer.Factory implements 
         boolean memoryIsShort = memory.usedBytes() > memory.limitBytes() / 2;
         for (TrackedCall call : calls) {
             if (call.isIncompleteSince(oldestStart)) {
-                call.refuse(
-                        Refusal.of(
-                                ErrorCode.TIMEOUT,
-                                "the request did not arrive completely within "
-                                        + "ridgeline.timings.request-timeout, "
-                                        + requestTimeout
-                                        + "; nothing was written"));
+                call.refuse(late(requestTimeout));
             } else if (memoryIsShort && call.isStalledSince(lastArrival)) {
                 call.refuse(overloaded());
             }
+            call.tick();
         }
     }
 
@@ -122,6 +117,15 @@ public final class RequestLimiter extends ServerStreamTracer.Factory implements 
     private Refusal tooLarge(long bytes) {
         return Refusal.tooLarge(
                 "message", "ridgeline.limits.transaction-bytes", "bytes", bytes, requestBytesMax);
+    }
+
+    /// {@return the refusal of a request that is not complete in time}
+    public static Refusal late(Duration timeout) {
+        return Refusal.of(
+                ErrorCode.TIMEOUT,
+                "the request did not arrive completely within ridgeline.timings.request-timeout, "
+                        + timeout
+                        + "; nothing was written");
     }
 
     /// {@return the refusal of requests for which there is no memory}

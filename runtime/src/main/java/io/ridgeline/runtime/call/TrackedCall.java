@@ -39,6 +39,7 @@ public final class TrackedCall extends ServerStreamTracer {
     private volatile boolean isUnary;
     private volatile @Nullable Consumer<Refusal> onRefused;
     private volatile Context.@Nullable CancellableContext context;
+    private volatile @Nullable Runnable onTick;
     private boolean paused;
     private boolean closed;
 
@@ -73,6 +74,12 @@ public final class TrackedCall extends ServerStreamTracer {
     /// @param refuse called at most once, by any thread
     public void onRefused(Consumer<Refusal> refuse) {
         onRefused = refuse;
+    }
+
+    /// Sets an action that runs about twice a second until the call ends, so that the call needs no
+    /// timer of its own. It must not block.
+    public void onTick(Runnable action) {
+        onTick = action;
     }
 
     // Called by the transport.
@@ -164,6 +171,13 @@ public final class TrackedCall extends ServerStreamTracer {
     }
 
     // Called by the limiter.
+
+    void tick() {
+        Runnable action = onTick;
+        if (action != null) {
+            action.run();
+        }
+    }
 
     /// Refuses the current request if it is not complete.
     void refuse(Refusal refusal) {

@@ -137,9 +137,7 @@ public final class HostHealth {
         return context.hasPartitions()
                 && context.partitions().all().stream()
                         .filter(Partition::isLocal)
-                        .anyMatch(partition ->
-                                partition.replicas().stream().filter(monitor::reaches).count()
-                                        >= Math.max(1, partition.published().quorum().write()));
+                        .anyMatch(partition -> partition.hasWriteQuorum(monitor::reaches));
     }
 
     private void apply(Verdict next, List<ShardLoop> loops) {
@@ -148,16 +146,19 @@ public final class HostHealth {
         if (!next.sick().equals(last.sick())) {
             loops.forEach(loop -> loop.submit((shard, now) -> shard.onSickNodes(next.sick(), now)));
         }
-        String evidence = DiagnosisText.evidence(next.diagnosis());
+
         boolean isSick = next.diagnosis().state().isSick();
         if (isSick && !last.diagnosis().state().isSick()) {
-            LOG.warnf("this host is sick: %s; see 'ridgeline health'", evidence);
+            LOG.warnf(
+                    "this host is sick: %s; see 'ridgeline health'",
+                    DiagnosisText.evidence(next.diagnosis()));
         } else if (!isSick && last.diagnosis().state().isSick()) {
             LOG.info("this host is well again");
         }
         if (isAvoided() && !last.avoided().contains(context.self())) {
             // Later calls are served: their clients may know no other node.
-            endLongCalls.accept(Refusal.unfit(context.self(), evidence));
+            endLongCalls.accept(
+                    Refusal.unfit(context.self(), DiagnosisText.evidence(next.diagnosis())));
         }
     }
 

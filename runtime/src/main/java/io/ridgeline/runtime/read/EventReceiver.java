@@ -5,7 +5,8 @@ import io.ridgeline.runtime.wire.StoredEvent;
 import org.jspecify.annotations.Nullable;
 
 /// The side of a front in a read or subscription: it encodes the events, and sends them to its
-/// client. The node's threads for reads call it, one at a time, so no method may block.
+/// client. One thread of the node calls it at a time, and that may be an event loop, so no method
+/// may block.
 ///
 /// @param <N> the messages besides events
 public interface EventReceiver<N> {

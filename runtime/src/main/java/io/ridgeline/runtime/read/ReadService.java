@@ -21,6 +21,7 @@ import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.thread.EventLoops;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.spi.NodeId;
 import java.util.concurrent.CompletableFuture;
@@ -120,6 +121,21 @@ public final class ReadService {
     /// {@return a scope with all partitions, even those that only other nodes have}
     public ReadScope scope() {
         return scope(false);
+    }
+
+    /// Starts a read that probably needs only a few events. An event loop begins it itself while
+    /// such reads are fast.
+    public void beginShort(ReadTask<?> task, ReadScope scope) {
+        if (scope.equals(here) && isStorageLocal()) {
+            InlineReadPolicy policy = shortReadThreads.policy();
+            task.beginShort(
+                    EventLoops.isCurrent() && policy.admits()
+                            ? Runnable::run
+                            : shortReadThreads.pool(),
+                    policy::onRead);
+        } else {
+            task.wake();
+        }
     }
 
     /// {@return the context for a read of a caller}

@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a [Reading] as fast as its client takes the responses. It uses a shared thread while there
@@ -30,6 +31,11 @@ public final class ReadTask<N extends MessageLite> {
     /// exceed it.
     private static final int STEP_BYTES_MAX = 1 << 20;
 
+    /// The limits for the first turn of a read that is probably short.
+    private static final int SHORT_STEPS_MAX = 4;
+
+    private static final int SHORT_BYTES_MAX = 64 << 10;
+
     private final EventReceiver<N> receiver;
     private final Executor executor;
     private final Output output;
@@ -45,6 +51,7 @@ public final class ReadTask<N extends MessageLite> {
 
     private boolean hasOpenPage;
     private long stepBytes;
+    private int stepBytesMax = STEP_BYTES_MAX;
 
     /// The bytes that were sent since the client last had read everything.
     private long unreadBytes;
@@ -79,6 +86,33 @@ public final class ReadTask<N extends MessageLite> {
         }
     }
 
+    /// Starts the task instead of [#wake], with a turn that reads only a little.
+    ///
+    /// @param onRead gets the nanoseconds of that turn, unless it had to wait
+    void beginShort(Executor first, LongConsumer onRead) {
+        if (work.getAndIncrement() == 0) {
+            schedule(first, () -> runShort(onRead));
+        }
+    }
+
+    private void runShort(LongConsumer onRead) {
+        long startedAt = System.nanoTime();
+        int seen = work.get();
+        boolean hasMore = true;
+        stepBytesMax = SHORT_BYTES_MAX;
+        for (int steps = 0; hasMore && steps < SHORT_STEPS_MAX && stepBytesMax > 0; steps++) {
+            hasMore = stepIfAllowed();
+            stepBytesMax -= (int) stepBytes;
+        }
+        stepBytesMax = STEP_BYTES_MAX;
+        if (hasMore || ended.isDone()) {
+            onRead.accept(System.nanoTime() - startedAt);
+        }
+        if (!ended.isDone() && (hasMore || work.addAndGet(-seen) != 0)) {
+            schedule();
+        }
+    }
+
     /// Ends the task with an error for its client, unless it has ended.
     public void end(Refusal reason) {
         refusal = reason;
@@ -97,8 +131,12 @@ public final class ReadTask<N extends MessageLite> {
 
     /// Called only by the thread that holds the work, so the task cannot run twice.
     private void schedule() {
+        schedule(executor, this::run);
+    }
+
+    private void schedule(Executor threads, Runnable turn) {
         try {
-            executor.execute(this::run);
+            threads.execute(turn);
         } catch (RejectedExecutionException _) {
             finish(Refusal.stopping());
         }
@@ -108,11 +146,7 @@ public final class ReadTask<N extends MessageLite> {
         int seen = work.get();
         int steps = 0;
         while (true) {
-            boolean hasMore = mayStep() && step();
-            if (unreadBytes > 0 && (ended.isDone() || !receiver.isReady())) {
-                unread.onUnread(unreadBytes);
-            }
-            if (!hasMore) {
+            if (!stepIfAllowed()) {
                 seen = work.addAndGet(-seen);
                 if (seen == 0) {
                     return;
@@ -122,6 +156,15 @@ public final class ReadTask<N extends MessageLite> {
                 return;
             }
         }
+    }
+
+    /// {@return whether there is more work}
+    private boolean stepIfAllowed() {
+        boolean hasMore = mayStep() && step();
+        if (unreadBytes > 0 && (ended.isDone() || !receiver.isReady())) {
+            unread.onUnread(unreadBytes);
+        }
+        return hasMore;
     }
 
     private boolean mayStep() {
@@ -205,16 +248,16 @@ public final class ReadTask<N extends MessageLite> {
 
         @Override
         public int pageBytes() {
-            return pageBytes;
+            return Math.min(pageBytes, stepBytesMax);
         }
 
         @Override
         public boolean accept(StoredEvent event) {
             hasOpenPage = true;
-            if (receiver.onEvent(event) >= pageBytes) {
+            if (receiver.onEvent(event) >= pageBytes()) {
                 endPage();
             }
-            return stepBytes < STEP_BYTES_MAX;
+            return stepBytes < stepBytesMax;
         }
 
         @Override

@@ -168,6 +168,11 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
         close.accept(failure.getStatus(), trailers == null ? new Metadata() : trailers);
     }
 
+    /// {@return its gRPC status}
+    public Status.Code statusCode() {
+        return statusCode(code);
+    }
+
     /// {@return the gRPC status of an error code}
     static Status.Code statusCode(ErrorCode code) {
         return switch (code) {

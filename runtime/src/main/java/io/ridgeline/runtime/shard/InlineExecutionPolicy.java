@@ -14,24 +14,19 @@ final class InlineExecutionPolicy {
     /// A larger message of a peer carries more than one append, or a large one.
     private static final int MESSAGE_BYTES_MAX = 2_048;
 
-    /// An append that arrives sooner after the last write was already waiting for it to end. A
-    /// client that sends one append at a time needs longer, since it receives the answer first.
-    private static final long QUIET_NANOS = 20_000;
-
     /// With a slower disk nothing runs inline, because the calling thread serves other connections.
     private static final long SYNC_NANOS_MAX = 1_000_000;
 
     private int singleTurns;
-    private long wroteAt;
+
     private long syncNanos;
 
     /// Notes that a turn has written.
     ///
     /// @param appends the number of client appends in the turn
     /// @param bytes the size of all inputs of the turn
-    void onWrote(int appends, int bytes, long nowNanos) {
+    void onWrote(int appends, int bytes) {
         singleTurns = isSmall(appends, bytes) ? singleTurns + 1 : 0;
-        wroteAt = nowNanos;
     }
 
     /// Notes the duration of a sync.
@@ -39,22 +34,15 @@ final class InlineExecutionPolicy {
         syncNanos = nanos;
     }
 
-    /// {@return whether an input is small enough to run inline: one append, or a small message of a
-    /// peer}
-    static boolean isSmall(ShardInput input) {
-        return isSmall(input.appends(), input.bytes());
-    }
-
+    /// Small is one append, or a short message of a peer.
     private static boolean isSmall(int appends, int bytes) {
         return appends == 1 || (appends == 0 && bytes <= MESSAGE_BYTES_MAX);
     }
 
-    /// {@return whether the calling thread may run a small input now}
-    ///
-    /// An acknowledgement may follow a write at once, an append may not (see [#QUIET_NANOS]).
-    boolean admits(ShardInput input, long nowNanos) {
-        return singleTurns >= SINGLE_TURNS_MIN
-                && syncNanos <= SYNC_NANOS_MAX
-                && (input.appends() == 0 || nowNanos - wroteAt >= QUIET_NANOS);
+    /// {@return whether the calling thread may run an input}
+    boolean admits(ShardInput input) {
+        return isSmall(input.appends(), input.bytes())
+                && singleTurns >= SINGLE_TURNS_MIN
+                && syncNanos <= SYNC_NANOS_MAX;
     }
 }

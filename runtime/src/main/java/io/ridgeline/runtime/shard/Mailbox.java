@@ -1,8 +1,12 @@
 package io.ridgeline.runtime.shard;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Passes inputs from any thread to the thread that owns a shard. While the owner sleeps, another
@@ -25,6 +29,10 @@ final class Mailbox {
     }
 
     private final ConcurrentLinkedQueue<ShardInput> inputs = new ConcurrentLinkedQueue<>();
+    // These two belong to the holder. Their inputs are older than those of the queue.
+    private final Deque<ShardInput> setAside = new ArrayDeque<>();
+    private final Deque<ShardInput> restored = new ArrayDeque<>();
+
     private final AtomicReference<Holder> holder = new AtomicReference<>(Holder.OWNER);
     private volatile @Nullable Thread owner;
 
@@ -36,9 +44,9 @@ final class Mailbox {
         owner = thread;
     }
 
-    void put(ShardInput input) {
+    /// Adds an input. It may wait until [#wake] or [#tryAcquire] is called.
+    void add(ShardInput input) {
         inputs.add(input);
-        wake();
     }
 
     void wake() {
@@ -48,12 +56,12 @@ final class Mailbox {
         }
     }
 
-    /// Acquires the shard for the calling thread if the owner sleeps and the queue is empty. All
-    /// inputs that the thread put before have run then.
+    /// Acquires the shard for the calling thread if the owner sleeps. Otherwise the holder will see
+    /// all inputs so far.
     ///
     /// @return whether it was acquired; then the caller must [#release] it
     boolean tryAcquire() {
-        return inputs.isEmpty() && holder.compareAndSet(Holder.NONE, Holder.CALLER);
+        return holder.get() == Holder.NONE && holder.compareAndSet(Holder.NONE, Holder.CALLER);
     }
 
     /// Releases the shard.
@@ -78,23 +86,53 @@ final class Mailbox {
     ///
     /// Called by the holder.
     Iterable<ShardInput> waiting() {
-        return inputs;
+        return restored.isEmpty()
+                ? inputs
+                : Stream.concat(restored.stream(), inputs.stream()).toList();
+    }
+
+    /// {@return the input if there is exactly one, or null} Called by the holder.
+    @Nullable ShardInput only() {
+        Iterator<ShardInput> each = waiting().iterator();
+        ShardInput first = each.hasNext() ? each.next() : null;
+        return each.hasNext() ? null : first;
+    }
+
+    /// Keeps an input that was removed, until [#restore]. Called by the holder.
+    void setAside(ShardInput input) {
+        setAside.add(input);
+    }
+
+    boolean hasSetAside() {
+        return !setAside.isEmpty();
+    }
+
+    /// {@return whether an input that was set aside has not been removed again}
+    boolean hasKept() {
+        return hasSetAside() || !restored.isEmpty();
+    }
+
+    /// Puts the inputs that were set aside before all others. Called by the holder.
+    void restore() {
+        while (!setAside.isEmpty()) {
+            restored.addFirst(setAside.removeLast());
+        }
     }
 
     /// {@return the oldest input, or null}
     ///
     /// Called by the holder.
     @Nullable ShardInput peek() {
-        return inputs.peek();
+        return restored.isEmpty() ? inputs.peek() : restored.peek();
     }
 
     /// Removes the oldest input. Called by the holder.
     @Nullable ShardInput poll() {
-        return inputs.poll();
+        return restored.isEmpty() ? inputs.poll() : restored.poll();
     }
 
     boolean isEmpty() {
-        return inputs.isEmpty();
+        return inputs.isEmpty() && restored.isEmpty();
     }
 
     /// Releases the shard and sleeps until there is an input, [#wake] is called, or the time is

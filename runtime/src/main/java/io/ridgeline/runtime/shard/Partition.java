@@ -2,6 +2,7 @@ package io.ridgeline.runtime.shard;
 
 import io.ridgeline.engine.lineage.SlotSet;
 import io.ridgeline.engine.request.KeyLock;
+import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.QuorumInUse;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +79,7 @@ public sealed class Partition {
                     0);
 
     private volatile @Nullable ClosedTime closed;
+    private volatile ReadIndexResult.@Nullable Ready standingReadIndex;
 
     Partition(PartitionId id, ShardLoop loop, List<NodeId> replicas, @Nullable LogReader reader) {
         this(List.of(), id, null, loop);
@@ -183,6 +186,12 @@ public sealed class Partition {
         return coordinator != null || isLocal() ? coordinator : remoteCoordinator;
     }
 
+    /// {@return whether enough of its replicas for a write are among some nodes}
+    public boolean hasWriteQuorum(Predicate<NodeId> isReachable) {
+        return replicas().stream().filter(isReachable).count()
+                >= Math.max(1, published().quorum().write());
+    }
+
     /// {@return whether this node has a replica that is neither being built nor waiting for its
     /// removal} The replica of a parent serves reads as soon as it has all events.
     public boolean servesReads() {
@@ -222,6 +231,16 @@ public sealed class Partition {
     /// {@return the latest state that the engine published: watermark, coordinator and role}
     public PartitionView published() {
         return published;
+    }
+
+    /// {@return the answer that the engine would give to any linearizable read; null if it must be
+    /// asked}
+    public ReadIndexResult.@Nullable Ready standingReadIndex() {
+        return standingReadIndex;
+    }
+
+    void setStandingReadIndex(ReadIndexResult.@Nullable Ready index) {
+        standingReadIndex = index;
     }
 
     /// {@return the latest closed time that this node has heard of; null if there is none} The
@@ -300,6 +319,7 @@ public sealed class Partition {
 
     /// Warns the readers before the log is deleted. The engine publishes that only after its turn.
     void onDeleting() {
+        standingReadIndex = null;
         PartitionView state = published;
         Deletion before = lastDeletion;
         published = state.removed();

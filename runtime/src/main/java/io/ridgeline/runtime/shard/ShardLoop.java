@@ -4,6 +4,7 @@ import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.request.KeyLock;
+import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionStatus;
@@ -22,10 +23,12 @@ import io.ridgeline.spi.transport.Transport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -37,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each turn takes all inputs that have arrived, passes them to the shard, answers the writes that
 /// they have confirmed, syncs the log once, and answers the writes that the sync has confirmed.
-/// Inputs that arrive meanwhile wait for the next turn, so batches grow with the load, and no timer
-/// delays a write (decision 1).
+/// Inputs that arrive meanwhile wait for the next turn, so batches grow with the load (decision 1).
+/// On a slow disk, a turn may wait for more appends, see [GroupCommit].
 public final class ShardLoop implements Ports {
     private static final Logger LOG = Logger.getLogger(ShardLoop.class);
 
@@ -77,6 +80,7 @@ public final class ShardLoop implements Ports {
     private final WriteTraces traces;
     private final LoopActivity activity = new LoopActivity();
     private final InlineExecutionPolicy inlinePolicy = new InlineExecutionPolicy();
+    private final GroupCommit groupCommit = new GroupCommit();
 
     // The following fields belong to the thread that holds the shard, as defined by the mailbox.
     // Names that end with `At` are times of System.nanoTime().
@@ -173,31 +177,54 @@ public final class ShardLoop implements Ports {
 
     /// Submits an input to the shard.
     public void submit(ShardInput input) {
-        mailbox.put(input);
+        if (enqueue(input)) {
+            mailbox.wake();
+        }
     }
 
-    /// Submits an input, or runs it on the calling thread if the shard is idle and inputs have
+    /// Submits an input, and runs it on the calling thread if the shard is idle and inputs have
     /// arrived one at a time lately. That saves two thread switches (decision 7).
-    ///
-    /// In both cases, inputs that the same thread submitted before run first.
     public void submitOrRun(ShardInput input) {
-        if (!InlineExecutionPolicy.isSmall(input) || !mailbox.tryAcquire()) {
-            submit(input);
-            return;
+        if (enqueue(input)) {
+            runOrWake();
         }
-        if (!mayRunInline(input)) {
-            mailbox.release(false);
-            submit(input);
-            return;
-        }
-        runInline(input);
     }
 
+    /// Does the same once an event loop has handled the other requests that it has received. Their
+    /// appends then share a sync, and wake the shard's thread only once.
+    public void submitOrRunLater(ShardInput input, Executor eventLoop) {
+        if (enqueue(input)) {
+            eventLoop.execute(this::runOrWake);
+        }
+    }
+
+    /// {@return whether the input needs a turn now}
+    private boolean enqueue(ShardInput input) {
+        mailbox.add(input);
+        return input.appends() == 0 || groupCommit.onArrived(input.appends());
+    }
+
+    private void runOrWake() {
+        if (!mailbox.tryAcquire()) {
+            return;
+        }
+        ShardInput only = mailbox.only();
+        if (only != null && mayRunInline(only)) {
+            runInline(Objects.requireNonNull(mailbox.poll()));
+        } else {
+            mailbox.release(false);
+        }
+    }
+
+    /// Inputs without a size, such as a stop, need the owner awake.
     private boolean mayRunInline(ShardInput input) {
         return !bucket.isRemote()
                 && !stopping
                 && !storageFailed
-                && inlinePolicy.admits(input, System.nanoTime());
+                && input.bytes() > 0
+                && inlinePolicy.admits(input)
+                && !groupCommit.isGathering(System.nanoTime())
+                && !mailbox.hasSetAside();
     }
 
     private void runInline(ShardInput first) {
@@ -210,15 +237,12 @@ public final class ShardLoop implements Ports {
                 input.apply(shard, startedAt);
                 finishTurn(startedAt, input.appends(), input.bytes());
                 turns++;
-                // Inputs that arrived during the sync, mostly the acknowledgement of a peer. Those
-                // without a size, such as a stop, need the owner awake.
+                // Inputs that arrived during the sync, mostly the acknowledgement of a peer.
                 ShardInput next = mailbox.peek();
                 boolean runNext =
                         turns < INLINE_TURNS_MAX
                                 && next != null
                                 && next.appends() == 0
-                                && next.bytes() > 0
-                                && InlineExecutionPolicy.isSmall(next)
                                 && mayRunInline(next);
                 input = runNext ? mailbox.poll() : null;
             }
@@ -351,6 +375,7 @@ public final class ShardLoop implements Ports {
         } catch (Throwable e) {
             // The state of the shard may be inconsistent, so the bucket must stop.
             failure = e;
+            partitions.byId().values().forEach(each -> each.setStandingReadIndex(null));
             LOG.errorf(e, "internal error, bucket %d stopped; restart the node", bucketNumber);
             listener.onLoopFailed(this, e);
             started.completeExceptionally(e);
@@ -360,7 +385,8 @@ public final class ShardLoop implements Ports {
     }
 
     private boolean isDone() {
-        return stopping && (shard.isDrained() || System.nanoTime() - stopAt >= 0);
+        return stopping
+                && ((shard.isDrained() && !mailbox.hasKept()) || System.nanoTime() - stopAt >= 0);
     }
 
     private void turn() {
@@ -368,17 +394,30 @@ public final class ShardLoop implements Ports {
         int inputs = 0;
         int appends = 0;
         int bytes = 0;
+        boolean isGathering = groupCommit.isGathering(startedAt) && !stopping;
+        if (!isGathering) {
+            mailbox.restore();
+        }
         // Inputs that arrive later would need a lookup each.
-        int inputsMax = bucket.isRemote() ? prefetch() : TURN_INPUTS_MAX;
+        int inputsMax = bucket.isRemote() && !isGathering ? prefetch() : TURN_INPUTS_MAX;
         while (inputs < inputsMax && bytes < TURN_BYTES_MAX) {
             ShardInput input = mailbox.poll();
             if (input == null) {
                 break;
             }
+            if (isGathering && input.appends() > 0) {
+                mailbox.setAside(input);
+                continue;
+            }
             inputs++;
             bytes += input.bytes();
             appends += input.appends();
             input.apply(shard, startedAt);
+            if (isGathering && (stopping || bucket.isDirty())) {
+                isGathering = false;
+                groupCommit.cancel();
+                mailbox.restore();
+            }
         }
         boolean timer = shard.nextTimerNanos() - startedAt <= 0;
         if (timer) {
@@ -391,7 +430,8 @@ public final class ShardLoop implements Ports {
         if (maintenanceDue && System.nanoTime() - maintainedAt >= MAINTENANCE_INTERVAL_NANOS) {
             maintain();
         }
-        if (mailbox.isEmpty()) {
+        if (mailbox.isEmpty()
+                && (!mailbox.hasSetAside() || groupCommit.isGathering(System.nanoTime()))) {
             sleep();
         }
     }
@@ -434,7 +474,7 @@ public final class ShardLoop implements Ports {
                 runAll(answers);
             }
             activity.addDiskBytes(bytes);
-            sync();
+            sync(appends);
             maintenanceDue = true;
         }
         long used = shard.bytesInUse();
@@ -451,7 +491,7 @@ public final class ShardLoop implements Ports {
         traces.afterTurn(turnTimes, writes && !storageFailed);
         turnTimes = new TurnTimes();
         if (writes) {
-            inlinePolicy.onWrote(appends, bytes, System.nanoTime());
+            inlinePolicy.onWrote(appends, bytes);
         }
         if (appends > 0) {
             listener.onTurn(this, appends, bytes);
@@ -466,7 +506,7 @@ public final class ShardLoop implements Ports {
         tasks.clear();
     }
 
-    private void sync() {
+    private void sync(int appends) {
         long startedAt = System.nanoTime();
         activity.beginDiskWork(startedAt);
         try {
@@ -481,6 +521,7 @@ public final class ShardLoop implements Ports {
         diskUsedAt = now;
         turnTimes.syncedAt = now;
         inlinePolicy.onSynced(now - startedAt);
+        groupCommit.onSynced(appends, now - startedAt, now);
         listener.onSynced(this, now - startedAt);
         shard.onSynced(now);
         shard.endTurn(now);
@@ -538,7 +579,7 @@ public final class ShardLoop implements Ports {
 
     private long nextWakeAt() {
         long now = System.nanoTime();
-        long nanos = SLEEP_NANOS_MAX;
+        long nanos = Math.min(SLEEP_NANOS_MAX, groupCommit.remainingNanos(now));
         long timer = shard.nextTimerNanos();
         if (timer != Long.MAX_VALUE) {
             nanos = Math.min(nanos, timer - now);
@@ -564,6 +605,14 @@ public final class ShardLoop implements Ports {
     @Override
     public void published(PartitionId id, PartitionView state) {
         partitions.onPublished(id, state);
+    }
+
+    @Override
+    public void readIndexAnnounced(PartitionId id, ReadIndexResult.@Nullable Ready index) {
+        Partition partition = partitions.byId().get(id);
+        if (partition != null) {
+            partition.setStandingReadIndex(index);
+        }
     }
 
     @Override

@@ -39,13 +39,15 @@ import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.StoredEvent;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The appends, reads and commands of one caller, with its rights and the limits of the node
-/// (decision 63). Thread-safe; no method blocks.
+/// (decision 63). Thread-safe. No method waits, but an event loop may do a small read or write
+/// itself while the disk is fast.
 ///
 /// Futures complete on the threads of the node, so the code that continues them must not block.
 /// [UnaryResponses#refusal] tells the error for one that has failed.
@@ -58,8 +60,9 @@ public final class Store {
     private final boolean isLocalOnly;
     private final long deadlineNanos;
 
-    /// Completes once the latest append has reached its shard, or was refused.
-    private CompletableFuture<?> submitted = CompletableFuture.completedFuture(true);
+    /// Completes once the latest append has reached its shard, or was refused. Guarded by itself,
+    /// and shared with the results of [#within].
+    private final AtomicReference<CompletableFuture<?>> submitted;
 
     /// @param translated the caller of another protocol, whose login the store keeps checking; null
     ///   for a call of our gRPC API
@@ -69,6 +72,23 @@ public final class Store {
             @Nullable Caller translated,
             boolean isLocalOnly,
             long deadlineNanos) {
+        this(
+                node,
+                access,
+                translated,
+                isLocalOnly,
+                deadlineNanos,
+                new AtomicReference<>(CompletableFuture.completedFuture(true)));
+    }
+
+    private Store(
+            Stores node,
+            CallAccess access,
+            @Nullable Caller translated,
+            boolean isLocalOnly,
+            long deadlineNanos,
+            AtomicReference<CompletableFuture<?>> submitted) {
+        this.submitted = submitted;
         this.node = node;
         this.access = access;
         this.translated = translated;
@@ -81,7 +101,8 @@ public final class Store {
         return access.user().name();
     }
 
-    /// {@return a store of the same caller that gives up sooner}
+    /// {@return a store of the same caller that gives up sooner} The appends of both keep their
+    /// order.
     public Store within(long timeoutNanos) {
         long now = System.nanoTime();
         return new Store(
@@ -89,7 +110,8 @@ public final class Store {
                 access,
                 translated,
                 isLocalOnly,
-                now + Math.min(timeoutNanos, deadlineNanos - now));
+                now + Math.min(timeoutNanos, deadlineNanos - now),
+                submitted);
     }
 
     /// Appends a transaction. Appends to one partition keep the order of these calls, although none
@@ -100,22 +122,22 @@ public final class Store {
     }
 
     /// Does the same with the encoded request and response.
-    public synchronized CompletableFuture<EncodedMessage> append(byte[] request) {
+    public CompletableFuture<EncodedMessage> append(byte[] request) {
         CompletableFuture<EncodedMessage> result = new CompletableFuture<>();
-        submitted =
-                submitted
-                        .thenCompose(_ -> submit(request, result))
-                        .handle((_, failure) ->
-                                failure != null && result.completeExceptionally(failure));
+        synchronized (submitted) {
+            submitted.set(
+                    submitted
+                            .get()
+                            .thenCompose(_ -> submit(request, result))
+                            .handle((_, failure) ->
+                                    failure != null && result.completeExceptionally(failure)));
+        }
         return result;
     }
 
-    /// Other fronts leave the write to the shard's thread. An event loop of HTTP parses so slowly
-    /// that its appends would seem to come alone, and each get a sync. KurrentDB's come from
-    /// virtual threads, which must not call the storage (decision 20).
     private CompletableFuture<?> submit(byte[] request, CompletableFuture<EncodedMessage> result) {
         CallAccess caller = permitted(EventStoreGrpc.getAppendMethod());
-        return node.appends().submit(request, caller, deadlineNanos, translated == null, result);
+        return node.appends().submit(request, caller, deadlineNanos, result);
     }
 
     /// Appends a transaction with several partition keys.
@@ -185,13 +207,18 @@ public final class Store {
 
     /// Begins a read of existing events.
     public ReadTask<?> read(ScanRequest request, EventReceiver<ReadResponse> receiver) {
-        return start("Read", receiver, (_, context) -> new EventsReading(request, context));
+        return start(
+                "Read",
+                request.isOfOneKey(),
+                receiver,
+                (_, context) -> new EventsReading(request, context));
     }
 
     /// Begins a subscription.
     public ReadTask<?> subscribe(SubscribeRequest request, EventReceiver<SubscribeFrame> receiver) {
         return start(
                 SUBSCRIBE,
+                false,
                 receiver,
                 (task, context) ->
                         node.subscriptions()
@@ -200,13 +227,17 @@ public final class Store {
 
     /// Begins a lookup of the ends of a stream, key or partition, which has one notice.
     public ReadTask<?> bounds(GetBoundsRequest request, EventReceiver<GetBoundsResponse> receiver) {
-        return start("GetBounds", receiver, (_, context) -> new BoundsReading(request, context));
+        return start(
+                "GetBounds", true, receiver, (_, context) -> new BoundsReading(request, context));
     }
 
     /// Begins a lookup of one event.
     public ReadTask<?> event(GetEventRequest request, EventReceiver<GetEventResponse> receiver) {
         return start(
-                "GetEvent", receiver, (_, context) -> new EventLookupReading(request, context));
+                "GetEvent",
+                true,
+                receiver,
+                (_, context) -> new EventLookupReading(request, context));
     }
 
     /// {@return the ends of a stream, key or partition, with every write that was acknowledged
@@ -230,8 +261,10 @@ public final class Store {
         return SingleResult.<ReadResponse, T>of(copy, null, receiver -> read(request, receiver));
     }
 
+    /// @param isLikelyShort whether the read may begin on the calling thread
     private <N extends MessageLite> ReadTask<N> start(
             String method,
+            boolean isLikelyShort,
             EventReceiver<N> receiver,
             BiFunction<ReadTask<N>, ScanContext, Reading<N>> reading) {
         ReadService reads = node.reads();
@@ -261,7 +294,11 @@ public final class Store {
                         });
         CompletableFuture<?> _ = task.ended().thenRun(memory::release);
         watchLogin(task::end, receiver::reset, task.ended());
-        task.wake();
+        if (isLikelyShort) {
+            reads.beginShort(task, scope);
+        } else {
+            task.wake();
+        }
         return task;
     }
 }

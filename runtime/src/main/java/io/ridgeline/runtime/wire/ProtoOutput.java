@@ -72,10 +72,15 @@ public final class ProtoOutput {
 
     public void number(int field, long value) {
         if (value != 0) {
-            ensure(2 * VARINT_BYTES_MAX);
-            tag(field, VARINT);
-            varint(value);
+            presentNumber(field, value);
         }
+    }
+
+    /// Like [#number], for a field whose presence counts even if it is 0.
+    public void presentNumber(int field, long value) {
+        ensure(2 * VARINT_BYTES_MAX);
+        tag(field, VARINT);
+        varint(value);
     }
 
     /// Like [#number], for a field that is numbered 16 or higher.

@@ -47,18 +47,8 @@ public final class RecordedEventWriter {
         out.number(SEQUENCE_FIELD_NUMBER, event.sequence());
         out.text(TYPE_FIELD_NUMBER, event.type());
         out.text(CONTENT_TYPE_FIELD_NUMBER, event.contentType());
-        int length = event.dataLength();
-        if (length > 0) {
-            out.sizedHeader(DATA_FIELD_NUMBER, length);
-            event.copyData(out.array(), out.position());
-            out.advance(length);
-        }
-        length = event.metadataLength();
-        if (length > 0) {
-            out.sizedHeader(METADATA_FIELD_NUMBER, length);
-            event.copyMetadata(out.array(), out.position());
-            out.advance(length);
-        }
+        writeData(out, DATA_FIELD_NUMBER, event);
+        writeMetadata(out, METADATA_FIELD_NUMBER, event);
         if (event.tagCount() > 0) {
             for (Tag tag : event.tags()) {
                 writeTag(out, tag);
@@ -75,6 +65,26 @@ public final class RecordedEventWriter {
         out.highNumber(ORDINAL_FIELD_NUMBER, stored.ordinal());
         out.highNumber(COMMIT_MICROS_FIELD_NUMBER, stored.commitMicros());
         out.end(begun, guess);
+    }
+
+    /// Copies the data of an event into a field.
+    public static void writeData(ProtoOutput out, int field, Events event) {
+        int length = event.dataLength();
+        if (length > 0) {
+            out.sizedHeader(field, length);
+            event.copyData(out.array(), out.position());
+            out.advance(length);
+        }
+    }
+
+    /// Copies the metadata of an event into a field.
+    public static void writeMetadata(ProtoOutput out, int field, Events event) {
+        int length = event.metadataLength();
+        if (length > 0) {
+            out.sizedHeader(field, length);
+            event.copyMetadata(out.array(), out.position());
+            out.advance(length);
+        }
     }
 
     private static void writeTag(ProtoOutput out, Tag tag) {

@@ -64,6 +64,40 @@ class ReadTaskTest {
     }
 
     @Test
+    void aShortReadNeedsNoOtherThread() {
+        script.addAll(List.of("event", "done"));
+
+        task.beginShort(Runnable::run, _ -> happened.add("timed"));
+
+        assertThat(happened).containsExactly("page of 10", "released", "end", "timed");
+        assertThat(queue).isEmpty();
+    }
+
+    @Test
+    void aReadThatTurnsOutLongOrMustWaitContinuesInThePool() {
+        script.addAll(Collections.nCopies(4, "search"));
+        task.beginShort(Runnable::run, _ -> happened.add("timed"));
+        assertThat(queue).hasSize(1);
+
+        script.add("wait");
+        queue.remove().run();
+        run("event", "done");
+
+        assertThat(happened).containsExactly("timed", "page of 10", "released", "end");
+    }
+
+    @Test
+    void aShortReadThatWaitsSaysNothingAboutTheDisk() {
+        script.add("wait");
+        task.beginShort(Runnable::run, _ -> happened.add("timed"));
+        assertThat(queue).isEmpty();
+
+        run("done");
+
+        assertThat(happened).containsExactly("released", "end");
+    }
+
+    @Test
     void theClientGetsTheEventsBeforeAFailure() {
         run("event fail");
 

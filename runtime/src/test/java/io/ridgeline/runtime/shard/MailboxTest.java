@@ -38,7 +38,8 @@ class MailboxTest {
             Thread sender =
                     new Thread(() -> {
                         for (int n = 0; n < each; n++) {
-                            mailbox.put((shard, nowNanos) -> {});
+                            mailbox.add((shard, nowNanos) -> {});
+                            mailbox.wake();
                             if (n % 16 == 0) {
                                 // Gives the owner time to fall asleep.
                                 LockSupport.parkNanos(1);
@@ -95,12 +96,15 @@ class MailboxTest {
                                         }
                                         last[sender] = number;
                                     });
+                            mailbox.add(input);
                             if (mailbox.tryAcquire()) {
-                                inlineInputs.incrementAndGet();
-                                input.bytes();
+                                ShardInput only = mailbox.only();
+                                if (only != null) {
+                                    inlineInputs.incrementAndGet();
+                                    mailbox.poll();
+                                    only.bytes();
+                                }
                                 mailbox.release(done[0] == senders * each);
-                            } else {
-                                mailbox.put(input);
                             }
                             if (n % 16 == 0) {
                                 LockSupport.parkNanos(1);

@@ -5,9 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.ridgeline.engine.shard.Shard;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +103,39 @@ class ShardLoopTest {
     }
 
     @Test
+    void appendsThatAnEventLoopReceivesTogetherShareASyncOfTheOwner() {
+        fourSingleAppends();
+        int before = log.syncs.size();
+        List<Runnable> later = new ArrayList<>();
+
+        loop.submitOrRunLater(new Writing(log, 1, SMALL), later::add);
+        loop.submitOrRunLater(new Writing(log, 1, SMALL), later::add);
+        later.forEach(Runnable::run);
+
+        await().until(() -> log.done == 6);
+        assertThat(log.syncs.subList(before, log.syncs.size()))
+                .isNotEmpty()
+                .doesNotContain(Thread.currentThread());
+    }
+
+    /// Whether they are gathered depends on the timing, but none may be lost or overtaken.
+    @Test
+    void appendsOnASlowDiskKeepTheirOrderAndEndWithTheLoop() throws InterruptedException {
+        log.syncMillis = 2;
+        List<Integer> applied = new CopyOnWriteArrayList<>();
+        for (int i = 0; i < 300; i++) {
+            int number = i;
+            loop.submit(new Writing(log, 1, SMALL, () -> applied.add(number)));
+            loop.submit((_, _) -> {});
+            LockSupport.parkNanos(i % 7 * 200_000L);
+        }
+
+        QuietLoop.stop(loop);
+
+        assertThat(applied).isEqualTo(IntStream.range(0, 300).boxed().toList());
+    }
+
+    @Test
     void aSlowDiskTurnsInlineExecutionOff() {
         fourSingleAppends();
         log.syncMillis = 20;
@@ -167,9 +202,15 @@ class ShardLoopTest {
         assertThat(log.overlaps).isZero();
     }
 
-    private record Writing(RecordingLog log, int appends, int bytes) implements ShardInput {
+    private record Writing(RecordingLog log, int appends, int bytes, Runnable onApplied)
+            implements ShardInput {
+        Writing(RecordingLog log, int appends, int bytes) {
+            this(log, appends, bytes, () -> {});
+        }
+
         @Override
         public void apply(Shard shard, long nowNanos) {
+            onApplied.run();
             log.write();
         }
     }

@@ -84,7 +84,9 @@ final class ResentCloudEvents {
                             if (isSame) {
                                 Objects.requireNonNull(parts.get(lookup.partitionKey()))
                                         .addEvents(lookup.event());
-                                lookUpFrom(place + 1, conflict, found);
+                                // A lookup may complete at once, and others need the event loop,
+                                // too.
+                                exchange.execute(() -> lookUpFrom(place + 1, conflict, found));
                             } else {
                                 found.fail(conflict);
                             }

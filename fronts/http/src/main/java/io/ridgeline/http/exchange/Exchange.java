@@ -138,11 +138,12 @@ public final class Exchange {
         }
     }
 
-    void execute(Runnable task) {
+    /// Runs a task on the event loop, after the tasks that wait for it.
+    public void execute(Runnable task) {
         context.runOnContext(_ -> task.run());
     }
 
-    /// {@return the result of a request to the store}
+    /// {@return the result of a request to the store} It may be complete already.
     public <R> Future<R> ask(Function<Store, CompletableFuture<R>> request) {
         return Future.fromCompletionStage(request.apply(login.store()), context)
                 .recover(failure ->

@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Turns a read or subscription into a body. The node's threads for reads write the text, and go on
-/// only when the socket has taken it, so a slow client slows down its read, and nothing else.
+/// Turns a read or subscription into a body. The thread that reads also writes the text, and goes
+/// on only when the socket has taken it, so a slow client slows down its read, and nothing else.
 ///
 /// @param <N> the messages besides events
 public final class StreamedResponse<N> implements EventReceiver<N> {

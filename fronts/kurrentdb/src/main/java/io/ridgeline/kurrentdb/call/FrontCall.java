@@ -21,34 +21,40 @@ import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.read.ReadTask;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.store.Stores;
+import io.ridgeline.runtime.thread.EventLoops;
+import io.ridgeline.runtime.wire.EncodedMessage;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.CancellationException;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/// A call of a KurrentDB client, which a handler serves with blocking methods on a virtual thread.
-/// Thread-safe.
+/// A call of a KurrentDB client. Thread-safe.
 ///
-/// The call ends when the handler returns, or throws [RefusedException] or an error of
+/// Its [RequestHandler] runs on the thread of the connection, which is enough for appends and reads
+/// that succeed at once. Everything else continues with blocking methods on a virtual thread.
+///
+/// The call ends with [#finish], or when one of its tasks throws [RefusedException] or an error of
 /// [ClientErrors]. If the client leaves, the waiting methods of this class throw, and a read ends.
-/// Other requests to the store go on until their result. Its thread is never interrupted.
+/// Other requests to the store go on until their result. No thread is ever interrupted.
 public final class FrontCall {
     private static final Logger LOG = Logger.getLogger(FrontCall.class);
 
-    private static final long STALLED_AFTER_MILLIS = 1_000;
+    private static final long STALLED_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int SUBSCRIBER_NAME_LENGTH_MAX = 100;
     private static final Metadata.Key<String> CONNECTION_NAME =
             Metadata.Key.of("connection-name", Metadata.ASCII_STRING_MARSHALLER);
 
-    private final ServerCall<byte[], byte[]> call;
+    private final ServerCall<byte[], EncodedMessage> call;
     private final @Nullable String connectionName;
     private final Node node;
     private final Stores stores;
@@ -58,12 +64,24 @@ public final class FrontCall {
     private final MemoryShare requestMemory;
     private final UnreadResponse unread;
 
-    private volatile UnaryOperator<Refusal> earlyRefusals = UnaryOperator.identity();
+    private final Thread connectionThread = Thread.currentThread();
+    private final Executor connection = Objects.requireNonNull(EventLoops.current());
+
+    // Set on the connection's thread, before the first message.
+    private @Nullable RequestHandler handler;
+    private @Nullable Inbox inbox;
+
+    private boolean hasReceived;
+    private volatile long receivedAtNanos = System.nanoTime();
+
+    /// Null unless a request is incomplete.
+    private volatile @Nullable Deadline restDeadline;
+
+    /// The continuations of the attempts that no thread waits for. The one that removes an element
+    /// continues the call.
+    private final Queue<Runnable> unattended = new ConcurrentLinkedQueue<>();
 
     // Guarded by this.
-    private byte @Nullable [] received;
-    private boolean hasReceived;
-    private boolean isInputOver;
     private boolean hasSentHeaders;
     private boolean isEnded;
     private long sentBytes;
@@ -76,7 +94,8 @@ public final class FrontCall {
 
     private @Nullable CompletableFuture<?> followedEnd;
 
-    private FrontCall(ServerCall<byte[], byte[]> call, Metadata headers, Node node, Stores stores) {
+    private FrontCall(
+            ServerCall<byte[], EncodedMessage> call, Metadata headers, Node node, Stores stores) {
         this.stores = stores;
         connectionName = headers.get(CONNECTION_NAME);
         this.call = call;
@@ -88,20 +107,82 @@ public final class FrontCall {
 
     /// Starts to serve the call of the current gRPC context.
     public static ServerCall.Listener<byte[]> start(
-            ServerCall<byte[], byte[]> call,
+            ServerCall<byte[], EncodedMessage> call,
             Metadata headers,
             Node node,
             Stores stores,
-            Consumer<FrontCall> handler) {
+            Function<FrontCall, RequestHandler> handlers) {
         FrontCall front = new FrontCall(call, headers, node, stores);
-        front.tracked.onRefused(
-                refusal -> front.fail(ClientErrors.of(front.earlyRefusals.apply(refusal))));
+        front.expectRestBy(front.requestDeadline());
+        RequestHandler handler = handlers.apply(front);
+        front.handler = handler;
+        front.tracked.onRefused(refusal ->
+                front.onConnection(() -> {
+                    throw new RefusedException(handler.explain(refusal));
+                }));
+        front.tracked.onTick(front::onTick);
         call.request(1);
-        front.fork(() -> {
-            handler.accept(front);
-            front.close(Status.OK, new Metadata());
-        });
         return front.new Listener();
+    }
+
+    /// {@return a handler for a call whose first message says what to do}
+    ///
+    /// @param begin runs on the connection's thread, and gets that message from [#request]
+    public RequestHandler afterRequest(Runnable begin) {
+        inbox = new Inbox(this, begin);
+        return inbox;
+    }
+
+    /// Runs the rest of the call on a virtual thread.
+    public void finishOnThread(Runnable rest) {
+        fork(() -> {
+            rest.run();
+            finish();
+        });
+    }
+
+    /// Runs a task on the connection's thread. If it throws, the call ends.
+    public void onConnection(Runnable task) {
+        if (Thread.currentThread().equals(connectionThread)) {
+            run(task);
+        } else {
+            connection.execute(() -> run(task));
+        }
+    }
+
+    /// Continues the call after an attempt, in exactly one of two ways.
+    ///
+    /// @param isUsual whether a result can be handled without blocking
+    /// @param usual handles it, on the connection's thread
+    /// @param otherwise runs on a virtual thread if the attempt has another result, fails, or is
+    ///   still open at the next tick of the call
+    public <R> void after(
+            CompletableFuture<R> attempt,
+            Predicate<R> isUsual,
+            Consumer<R> usual,
+            Runnable otherwise) {
+        unattended.add(otherwise);
+        CompletableFuture<?> _ =
+                attempt.whenComplete((result, failure) -> {
+                    if (!unattended.remove(otherwise)) {
+                        return;
+                    }
+                    if (failure == null && isUsual.test(result)) {
+                        onConnection(() -> usual.accept(result));
+                    } else {
+                        fork(otherwise);
+                    }
+                });
+    }
+
+    private void onTick() {
+        // The ticks end with the call, but then nobody waits for its answer.
+        for (Runnable slow = unattended.poll(); slow != null; slow = unattended.poll()) {
+            fork(slow);
+        }
+        if (restDeadline != null) {
+            connection.execute(() -> handle(_ -> requireTimelyRest()));
+        }
     }
 
     /// Runs a task on another virtual thread, in the context of the call. If it throws, the call
@@ -180,114 +261,92 @@ public final class FrontCall {
 
     // Requests.
 
-    /// {@return the first message}
+    /// {@return the first message, for a handler from [#afterRequest]}
     ///
-    /// @throws RefusedException if there is none, or it is malformed or late
+    /// @throws RefusedException if it is malformed
     public <Q> Q request(Parser<Q> parser) {
-        Q request = receiveRest(parser, requestDeadline());
-        if (request == null) {
-            throw new RefusedException(Refusal.missingRequest());
-        }
-        return request;
+        return Objects.requireNonNull(receive(parser));
     }
 
-    /// {@return the next message; null once the client has sent all} Waits without a limit.
+    /// {@return a further message; null once the client has sent all} Waits without a limit.
     public <Q> @Nullable Q receive(Parser<Q> parser) {
-        synchronized (this) {
-            while (received == null && !isInputOver) {
-                await(0);
-            }
-        }
-        return take(parser);
+        return Objects.requireNonNull(inbox).take(parser);
     }
 
-    /// {@return the next part of a request that takes up memory; null once the client has sent all}
-    ///
-    /// @throws RefusedException at the deadline, or if the client stalls while memory is short
-    public <Q> @Nullable Q receiveRest(Parser<Q> parser, Deadline deadline) {
-        synchronized (this) {
-            Deadline stalled = Deadline.after(STALLED_AFTER_MILLIS, TimeUnit.MILLISECONDS);
-            while (!deadline.isExpired() && received == null && !isInputOver) {
-                if (stalled.isExpired()
-                        && requestMemory.usedBytes() > requestMemory.limitBytes() / 2) {
-                    throw new RefusedException(RequestLimiter.overloaded());
-                }
-                await(STALLED_AFTER_MILLIS);
-            }
-        }
-        if (deadline.isExpired()) {
-            throw RefusedException.of(
-                    ErrorCode.TIMEOUT,
-                    "the request did not arrive completely within ridgeline.timings.request-timeout, "
-                            + config().timings().requestTimeout()
-                            + "; nothing was written");
-        }
-        return take(parser);
-    }
-
-    private <Q> @Nullable Q take(Parser<Q> parser) {
-        byte[] message;
-        synchronized (this) {
-            requireOpen();
-            message = dropReceived();
-        }
-        if (message == null) {
-            return null;
-        }
+    /// Lets the handler get one more message.
+    public void requestNext() {
         call.request(1);
-        return Require.parsed(parser, message);
     }
 
-    private byte @Nullable [] dropReceived() {
-        byte[] message = received;
-        received = null;
-        if (message != null) {
-            requestMemory.release(message.length);
+    /// Refuses the request if more messages are missing at a deadline, or if its client stalls
+    /// while memory is short. At first, the deadline is the [#requestDeadline].
+    ///
+    /// @param deadline null if no request is incomplete
+    public void expectRestBy(@Nullable Deadline deadline) {
+        restDeadline = deadline;
+    }
+
+    private void requireTimelyRest() {
+        Deadline deadline = restDeadline;
+        if (deadline == null) {
+            return;
+        } else if (deadline.isExpired()) {
+            throw new RefusedException(RequestLimiter.late(config().timings().requestTimeout()));
+        } else if (System.nanoTime() - receivedAtNanos > STALLED_AFTER_NANOS
+                && requestMemory.usedBytes() > requestMemory.limitBytes() / 2) {
+            throw new RefusedException(RequestLimiter.overloaded());
         }
-        return message;
     }
 
-    /// Makes the methods that receive return null from now on.
-    public synchronized void stopReceiving() {
-        isInputOver = true;
-        dropReceived();
-        notifyAll();
-    }
-
-    /// Runs a wait during which the handler receives nothing, so that messages pile up.
+    /// Notes that the handler asks for no message for a while, so that they pile up.
     ///
     /// @throws RefusedException if there is no memory for them
-    public void whilePaused(Runnable wait) {
+    public void pause() {
         if (!tracked.pause()) {
             throw new RefusedException(RequestLimiter.overloaded());
         }
-        try {
-            wait.run();
-        } finally {
-            tracked.resume();
-        }
     }
 
-    /// Replaces the errors with which the node ends the call at once, because a message that is
-    /// still arriving is too large or too slow.
-    public void replaceEarlyRefusals(UnaryOperator<Refusal> replace) {
-        earlyRefusals = replace;
+    /// Ends a [#pause].
+    public void resume() {
+        receivedAtNanos = System.nanoTime();
+        tracked.resume();
+    }
+
+    private void handle(Consumer<RequestHandler> input) {
+        RequestHandler current = Objects.requireNonNull(handler);
+        if (!isEnded()) {
+            run(() -> {
+                try {
+                    input.accept(current);
+                } catch (RefusedException e) {
+                    current.onRefused(e);
+                }
+            });
+        }
     }
 
     // Responses.
 
     /// Sends a message without waiting. Call [#awaitReady] before producing more than a page.
     public void send(MessageLite response) {
-        byte[] bytes = response.toByteArray();
-        synchronized (this) {
-            requireOpen();
-            if (!hasSentHeaders) {
-                hasSentHeaders = true;
-                call.sendHeaders(new Metadata());
-            }
-            sentBytes += bytes.length;
-            call.sendMessage(bytes);
+        send(EncodedMessage.of(response.toByteArray()));
+    }
+
+    /// Does the same with an encoded message, which is copied.
+    public synchronized void send(EncodedMessage response) {
+        requireOpen();
+        if (!hasSentHeaders) {
+            hasSentHeaders = true;
+            call.sendHeaders(new Metadata());
         }
+        sentBytes += response.length();
+        call.sendMessage(response);
+    }
+
+    /// Ends the call with success.
+    public void finish() {
+        close(Status.OK, new Metadata());
     }
 
     /// Waits until the client has read most of the responses. Meanwhile they count as unread, so
@@ -305,6 +364,18 @@ public final class FrontCall {
         unread.onRead();
     }
 
+    /// Runs a task on the connection's thread after such a wait. Does not block.
+    public void whenReady(Runnable task) {
+        if (isReady()) {
+            onConnection(task);
+        } else {
+            fork(() -> {
+                awaitReady();
+                onConnection(task);
+            });
+        }
+    }
+
     private synchronized long unreadBytes() {
         return sentBytes - readBytes;
     }
@@ -313,7 +384,8 @@ public final class FrontCall {
         return sentBytes;
     }
 
-    synchronized boolean isReady() {
+    /// {@return whether the client has read most of the responses}
+    public synchronized boolean isReady() {
         boolean isReady = call.isReady();
         if (isReady) {
             readBytes = sentBytes;
@@ -321,23 +393,15 @@ public final class FrontCall {
         return isReady;
     }
 
-    /// Starts a read that sends to the client, and waits for its end. Throws as soon as the call
-    /// ends.
-    void follow(Supplier<ReadTask<?>> read, CompletableFuture<?> end) {
-        ReadTask<?> task;
-        synchronized (this) {
-            requireOpen();
-            task = read.get();
-            followed = task;
-            followedEnd = end;
-        }
-        try {
-            end.join();
-        } catch (CancellationException _) {
-            throw Status.CANCELLED.withDescription("the call has ended").asRuntimeException();
-        } finally {
-            task.close();
-        }
+    /// Starts a read that sends to the client.
+    ///
+    /// @param end completes with the read, and is cancelled if the call ends before
+    synchronized void follow(Supplier<ReadTask<?>> read, CompletableFuture<?> end) {
+        requireOpen();
+        ReadTask<?> task = read.get();
+        followed = task;
+        followedEnd = end;
+        CompletableFuture<?> _ = end.whenComplete((_, _) -> task.close());
     }
 
     /// Resets the call, and drops the responses that the client has not read.
@@ -367,52 +431,66 @@ public final class FrontCall {
 
     private void requireOpen() {
         if (isEnded) {
-            throw Status.CANCELLED.withDescription("the call has ended").asRuntimeException();
+            throw ended();
         }
+    }
+
+    /// {@return the error that stops a task of a call that has ended}
+    static StatusRuntimeException ended() {
+        return Status.CANCELLED.withDescription("the call has ended").asRuntimeException();
+    }
+
+    private synchronized boolean isEnded() {
+        return isEnded;
     }
 
     private void fail(StatusRuntimeException error) {
         close(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
     }
 
-    private synchronized void close(Status status, Metadata trailers) {
-        if (!isEnded) {
-            markEnded();
-            call.close(status, trailers);
-        }
+    private void close(Status status, Metadata trailers) {
+        end(() -> call.close(status, trailers));
     }
 
-    private synchronized void markEnded() {
-        isEnded = true;
-        if (followed != null && followedEnd != null) {
-            followed.close();
-            followedEnd.cancel(false);
+    private void end(Runnable close) {
+        CompletableFuture<?> read;
+        synchronized (this) {
+            if (isEnded) {
+                return;
+            }
+            isEnded = true;
+            read = followedEnd;
+            // First, so that the read does not take the error of its next send for a failure.
+            if (followed != null) {
+                followed.close();
+            }
+            close.run();
+            notifyAll();
         }
-        dropReceived();
-        notifyAll();
+        restDeadline = null;
+        if (read != null) {
+            read.cancel(false);
+        }
+        onConnection(Objects.requireNonNull(handler)::onEnded);
     }
 
     private final class Listener extends ServerCall.Listener<byte[]> {
         @Override
         public void onMessage(byte[] message) {
-            synchronized (FrontCall.this) {
+            handle(current -> {
                 if (hasReceived && call.getMethodDescriptor().getType().clientSendsOneMessage()) {
-                    fail(ClientErrors.of(Refusal.invalid("message", "the method takes only one")));
-                } else if (!isEnded && !isInputOver) {
-                    hasReceived = true;
-                    received = message;
-                    requestMemory.take(message.length);
-                    FrontCall.this.notifyAll();
+                    throw RefusedException.invalid("message", "the method takes only one");
                 }
-            }
+                hasReceived = true;
+                receivedAtNanos = System.nanoTime();
+                current.onMessage(message);
+            });
         }
 
         @Override
         public void onHalfClose() {
-            synchronized (FrontCall.this) {
-                isInputOver = true;
-                FrontCall.this.notifyAll();
-            }
+            restDeadline = null;
+            handle(RequestHandler::onLastMessage);
         }
 
         @Override
@@ -432,7 +510,7 @@ public final class FrontCall {
 
         @Override
         public void onComplete() {
-            markEnded();
+            end(() -> {});
             unread.onEnd();
         }
     }

@@ -30,7 +30,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The node's store for one call of a client. Its methods block, and throw [RefusedException].
+/// The node's store for one call of a client. Its methods block and throw [RefusedException],
+/// unless they take a continuation.
 ///
 /// @param call the call on whose behalf the node is asked
 /// @param store has the rights of that call
@@ -52,11 +53,15 @@ public record LocalStore(FrontCall call, Store store) {
         }
     }
 
-    /// {@return the result of one attempt, which the store gives up at the deadline}
+    /// Begins an attempt, which the store gives up at the deadline. Does not block.
+    public <R> CompletableFuture<R> begin(
+            Function<Store, CompletableFuture<R>> request, Deadline deadline) {
+        return request.apply(store.within(deadline.timeRemaining(TimeUnit.NANOSECONDS)));
+    }
+
+    /// {@return the result of one such attempt}
     public <R> R attempt(Function<Store, CompletableFuture<R>> request, Deadline deadline) {
-        return await(
-                request.apply(store.within(deadline.timeRemaining(TimeUnit.NANOSECONDS))),
-                deadline);
+        return await(begin(request, deadline), deadline);
     }
 
     /// {@return the result of a request that is safe to repeat} Rides out a takeover.
@@ -78,16 +83,28 @@ public record LocalStore(FrontCall call, Store store) {
     /// @param clientDeadline null for none
     /// @throws RefusedException also if the stream has a tombstone
     public GetBoundsResponse bounds(StreamName stream, @Nullable Deadline clientDeadline) {
-        GetBoundsRequest request =
-                GetBoundsRequest.newBuilder()
-                        .setPartitionKey(stream.partitionKey())
-                        .setStream(stream.name())
-                        .build();
-        GetBoundsResponse bounds = retried(each -> each.bounds(request), clientDeadline);
+        GetBoundsResponse bounds =
+                retried(each -> each.bounds(boundsRequest(stream)), clientDeadline);
         if (bounds.getDeleted()) {
             throw ClientErrors.deleted(stream);
         }
         return bounds;
+    }
+
+    /// Does the same without blocking, and then continues on any thread.
+    public void withBounds(StreamName stream, Consumer<GetBoundsResponse> next) {
+        call.after(
+                store.bounds(boundsRequest(stream)),
+                bounds -> !bounds.getDeleted(),
+                next,
+                () -> next.accept(bounds(stream, call.deadline())));
+    }
+
+    private static GetBoundsRequest boundsRequest(StreamName stream) {
+        return GetBoundsRequest.newBuilder()
+                .setPartitionKey(stream.partitionKey())
+                .setStream(stream.name())
+                .build();
     }
 
     /// Passes the events of a read on, as fast as the client takes them. Rides out a takeover.
@@ -95,27 +112,55 @@ public record LocalStore(FrontCall call, Store store) {
     /// @param rest asks for the events after those that were passed on; null if there are none
     /// @param events must not block
     public void read(Supplier<@Nullable ScanRequest> rest, Consumer<StoredEvent> events) {
-        this.<ScanRequest, ReadResponse>relay(rest, store::read, events, _ -> {});
+        this.<ScanRequest, ReadResponse>relay(null, rest, store::read, events, _ -> {});
     }
 
-    /// Does the same for a subscription.
+    /// Does the same without blocking, and then continues on any thread.
+    public void read(
+            Supplier<@Nullable ScanRequest> rest, Consumer<StoredEvent> events, Runnable next) {
+        ScanRequest request = rest.get();
+        if (request == null) {
+            next.run();
+            return;
+        }
+        ReadRelay<ReadResponse> first = new ReadRelay<>(call, events, _ -> {});
+        call.after(
+                first.begin(receiver -> store.read(request, receiver)),
+                failure -> failure.isEmpty() && call.isReady(),
+                _ -> next.run(),
+                () -> {
+                    this.<ScanRequest, ReadResponse>relay(
+                            first, rest, store::read, events, _ -> {});
+                    next.run();
+                });
+    }
+
+    /// Passes the events and notices of a subscription on, like [#read(Supplier, Consumer)].
     public void subscribe(
             Supplier<@Nullable SubscribeRequest> rest,
             Consumer<StoredEvent> events,
             Consumer<SubscribeFrame> notices) {
-        relay(rest, store::subscribe, events, notices);
+        relay(null, rest, store::subscribe, events, notices);
     }
 
+    /// @param begun the first attempt, if it has begun
     private <Q, N> void relay(
+            @Nullable ReadRelay<N> begun,
             Supplier<@Nullable Q> rest,
             BiFunction<Q, EventReceiver<N>, ReadTask<?>> read,
             Consumer<StoredEvent> events,
             Consumer<N> notices) {
         Retries retries = new Retries(call, call.deadline());
-        for (Q next = rest.get(); next != null; next = rest.get()) {
-            Q request = next;
-            ReadRelay<N> relay = new ReadRelay<>(call, events, notices);
-            Optional<Refusal> failure = relay.run(receiver -> read.apply(request, receiver));
+        for (ReadRelay<N> relay = begun; ; relay = null) {
+            if (relay == null) {
+                Q request = rest.get();
+                if (request == null) {
+                    return;
+                }
+                relay = new ReadRelay<>(call, events, notices);
+                var _ = relay.begin(receiver -> read.apply(request, receiver));
+            }
+            Optional<Refusal> failure = relay.await();
             if (failure.isEmpty()) {
                 return;
             } else if (relay.hasProgressed()) {

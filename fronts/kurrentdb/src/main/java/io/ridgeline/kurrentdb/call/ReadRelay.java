@@ -5,13 +5,14 @@ import io.ridgeline.runtime.read.ReadTask;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.wire.StoredEvent;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Passes one read or subscription of the store on to the client of a call. Its handlers run on the
-/// node's threads for reads, and must not block.
+/// Passes one read or subscription of the store on to the client of a call. Its handlers run on any
+/// thread of the node, and must not block.
 final class ReadRelay<N> implements EventReceiver<N> {
     private final FrontCall call;
     private final Consumer<StoredEvent> events;
@@ -27,13 +28,25 @@ final class ReadRelay<N> implements EventReceiver<N> {
         pageStart = call.sentBytes();
     }
 
+    /// Starts the read.
+    ///
+    /// @return its end, with its error if it has failed
+    CompletableFuture<Optional<Refusal>> begin(Function<EventReceiver<N>, ReadTask<?>> read) {
+        call.follow(() -> read.apply(this), end);
+        return end;
+    }
+
     /// Blocks until the read has ended, and the client has taken most of it.
     ///
     /// @return its error, if it has failed
-    Optional<Refusal> run(Function<EventReceiver<N>, ReadTask<?>> read) {
-        call.follow(() -> read.apply(this), end);
-        call.awaitReady();
-        return end.join();
+    Optional<Refusal> await() {
+        try {
+            Optional<Refusal> failure = end.join();
+            call.awaitReady();
+            return failure;
+        } catch (CancellationException _) {
+            throw FrontCall.ended();
+        }
     }
 
     /// {@return whether it has got beyond the first response, which may be empty}

@@ -64,8 +64,7 @@ public final class Retries {
             // Only UNAVAILABLE makes the client move.
             if (failure.refusal().code() == ErrorCode.TIMEOUT) {
                 throw RefusedException.of(ErrorCode.INDETERMINATE, failure.refusal().message());
-            } else if (failure.refusal().toException().getStatus().getCode()
-                    == Status.Code.UNAVAILABLE) {
+            } else if (failure.refusal().statusCode() == Status.Code.UNAVAILABLE) {
                 throw failure;
             }
         }

@@ -92,7 +92,8 @@ public final class Gossip {
             if (coordinator != null
                     && reachable.contains(coordinator)
                     && !health.isAvoided(coordinator)
-                    && (!coordinator.equals(self) || hasQuorum(partition, reachable))) {
+                    && (!coordinator.equals(self)
+                            || partition.hasWriteQuorum(reachable::contains))) {
                 coordinated.merge(coordinator, 1, Integer::sum);
             }
         }
@@ -115,11 +116,6 @@ public final class Gossip {
                         || running.clientAddress(most.getKey()).isEmpty()
                 ? self
                 : most.getKey();
-    }
-
-    private static boolean hasQuorum(Partition partition, Set<NodeId> reachable) {
-        return partition.replicas().stream().filter(reachable::contains).count()
-                >= partition.published().quorum().write();
     }
 
     private static Shared.UUID idOf(NodeId node) {

@@ -1,14 +1,12 @@
 package io.ridgeline.kurrentdb.event;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.kurrent.dbclient.proto.shared.Shared;
-import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp;
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.wire.StoredEvent;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 
 /// Translates events. Data and custom metadata pass as they are; KurrentDB keeps the rest in a map
 /// of system metadata.
@@ -61,41 +59,15 @@ public final class Events {
         return value;
     }
 
-    /// {@return the system metadata of a stored event} Its creation time is in units of 100 ns
-    /// since 1970.
-    public static Map<String, String> systemMetadata(
-            String type, String contentType, long createdMicros) {
-        return Map.of(
-                TYPE,
-                type,
-                CONTENT_TYPE,
-                contentType.isEmpty() ? JSON : contentType,
-                "created",
-                Long.toString(createdMicros * TICKS_PER_MICRO));
-    }
-
-    /// {@return a stored event as the result of a read, which shares its bytes} Both of its
-    /// positions are its ordinal.
-    public static ReadResp toResponse(StoredEvent stored, boolean idAsText) {
-        var event = stored.content();
-        long ordinal = stored.ordinal();
-        var recorded =
-                ReadResp.ReadEvent.RecordedEvent.newBuilder()
-                        .setId(EventIds.of(event.id(), idAsText))
-                        .setStreamIdentifier(StreamName.identifierOf(event.stream()))
-                        .setStreamRevision(event.version())
-                        .setCommitPosition(ordinal)
-                        .setPreparePosition(ordinal)
-                        .putAllMetadata(
-                                systemMetadata(
-                                        event.type(), event.contentType(), event.createdMicros()))
-                        .setCustomMetadata(UnsafeByteOperations.unsafeWrap(event.metadata()))
-                        .setData(UnsafeByteOperations.unsafeWrap(event.data()));
-        return ReadResp.newBuilder()
-                .setEvent(
-                        ReadResp.ReadEvent.newBuilder()
-                                .setCommitPosition(ordinal)
-                                .setEvent(recorded))
-                .build();
+    /// Passes on the keys and values of a stored event's system metadata. Its creation time is in
+    /// units of 100 ns since 1970.
+    public static void forEachSystemMetadata(
+            String type,
+            String contentType,
+            long createdMicros,
+            BiConsumer<String, String> entries) {
+        entries.accept(TYPE, type);
+        entries.accept(CONTENT_TYPE, contentType.isEmpty() ? JSON : contentType);
+        entries.accept("created", Long.toString(createdMicros * TICKS_PER_MICRO));
     }
 }

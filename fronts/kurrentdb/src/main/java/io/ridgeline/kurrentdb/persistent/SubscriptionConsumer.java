@@ -235,30 +235,26 @@ public final class SubscriptionConsumer {
     }
 
     private ReadResp toResponse(RecordedEvent event, int retries) {
+        var recorded =
+                ReadResp.ReadEvent.RecordedEvent.newBuilder()
+                        .setId(EventIds.of(event, options.getUuidOption().hasString()))
+                        .setStreamIdentifier(StreamName.identifierOf(event.getStream()))
+                        .setStreamRevision(event.getVersion())
+                        .setCommitPosition(event.getOrdinal())
+                        .setPreparePosition(event.getOrdinal())
+                        .setCustomMetadata(event.getMetadata())
+                        .setData(event.getData());
+        Events.forEachSystemMetadata(
+                event.getType(),
+                event.getContentType(),
+                event.getCreatedMicros(),
+                recorded::putMetadata);
         return ReadResp.newBuilder()
                 .setEvent(
                         ReadResp.ReadEvent.newBuilder()
                                 .setCommitPosition(event.getOrdinal())
                                 .setRetryCount(retries)
-                                .setEvent(
-                                        ReadResp.ReadEvent.RecordedEvent.newBuilder()
-                                                .setId(
-                                                        EventIds.of(
-                                                                event,
-                                                                options.getUuidOption()
-                                                                        .hasString()))
-                                                .setStreamIdentifier(
-                                                        StreamName.identifierOf(event.getStream()))
-                                                .setStreamRevision(event.getVersion())
-                                                .setCommitPosition(event.getOrdinal())
-                                                .setPreparePosition(event.getOrdinal())
-                                                .putAllMetadata(
-                                                        Events.systemMetadata(
-                                                                event.getType(),
-                                                                event.getContentType(),
-                                                                event.getCreatedMicros()))
-                                                .setCustomMetadata(event.getMetadata())
-                                                .setData(event.getData())))
+                                .setEvent(recorded))
                 .build();
     }
 

@@ -7,17 +7,18 @@ import io.ridgeline.kurrentdb.call.FrontCall;
 public final class ReadCall {
     private ReadCall() {}
 
-    /// Sends the events that the request asks for. There are no links, so there is none to resolve.
-    public static void serve(FrontCall call) {
+    /// Begins to send the events that the request asks for. There are no links, so there is none to
+    /// resolve.
+    public static void begin(FrontCall call) {
         ReadOptions options = new ReadOptions(call.request(ReadReq.parser()).getOptions());
         if (options.isAll() && options.isSubscription()) {
-            new AllSubscription(call, options).run();
+            call.finishOnThread(new AllSubscription(call, options)::run);
         } else if (options.isAll()) {
-            new AllRead(call, options).run();
+            call.finishOnThread(new AllRead(call, options)::run);
         } else if (options.isSubscription()) {
-            new StreamSubscription(call, options).run();
+            call.finishOnThread(new StreamSubscription(call, options)::run);
         } else {
-            new StreamRead(call, options).run();
+            new StreamRead(call, options).begin();
         }
     }
 }

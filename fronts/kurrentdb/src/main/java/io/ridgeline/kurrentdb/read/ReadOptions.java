@@ -1,13 +1,15 @@
 package io.ridgeline.kurrentdb.read;
 
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadReq;
-import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp;
 import io.ridgeline.api.v1.Direction;
 import io.ridgeline.api.v1.Filter;
-import io.ridgeline.kurrentdb.event.Events;
+import io.ridgeline.kurrentdb.event.EventWriter;
 import io.ridgeline.kurrentdb.event.Filters;
 import io.ridgeline.kurrentdb.event.StreamName;
+import io.ridgeline.runtime.call.ThreadLocalOutput;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.EncodedMessage;
+import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.StoredEvent;
 
 /// The options of a read. Its unsigned numbers beyond the range of `long` count as [#END].
@@ -102,9 +104,12 @@ record ReadOptions(ReadReq.Options message) {
                 Integer.MAX_VALUE);
     }
 
-    /// {@return an event with its id in the form that the client has asked for}
-    ReadResp toResponse(StoredEvent event) {
-        return Events.toResponse(event, message.getUuidOption().hasString());
+    /// {@return an event with its id in the form that the client has asked for} The message is
+    /// valid until this thread encodes the next one.
+    EncodedMessage toResponse(StoredEvent event) {
+        ProtoOutput out = ThreadLocalOutput.take();
+        EventWriter.write(out, event, message.getUuidOption().hasString());
+        return out.toMessage();
     }
 
     private static long signed(long unsigned) {

@@ -35,17 +35,18 @@ final class StreamRead {
         next = from;
     }
 
-    void run() {
-        store.read(this::rest, this::send);
+    void begin() {
+        store.read(this::rest, this::send, this::onRead);
+    }
+
+    private void onRead() {
+        boolean hasSeenLast = options.isBackwards() ? highestSent < from : sent < options.count();
         if (sent == 0) {
-            finishEmpty();
-        } else if (options.wantsRevisions()) {
-            boolean hasSeenLast =
-                    options.isBackwards() ? highestSent < from : sent < options.count();
-            sendLast(
-                    hasSeenLast
-                            ? highestSent
-                            : store.bounds(stream, call.deadline()).getNextVersion() - 1);
+            store.withBounds(stream, this::finishEmpty);
+        } else if (options.wantsRevisions() && !hasSeenLast) {
+            store.withBounds(stream, bounds -> finish(bounds.getNextVersion() - 1));
+        } else {
+            finish(highestSent);
         }
     }
 
@@ -75,8 +76,7 @@ final class StreamRead {
         next = options.isBackwards() ? revision - 1 : revision + 1;
     }
 
-    private void finishEmpty() {
-        GetBoundsResponse bounds = store.bounds(stream, call.deadline());
+    private void finishEmpty(GetBoundsResponse bounds) {
         // The bounds are newer than the read, so they may include a stream that it has not found.
         boolean hasSearchedAll =
                 options.count() > 0 && from == (options.isBackwards() ? ReadOptions.END : 0);
@@ -88,12 +88,16 @@ final class StreamRead {
                                             .setStreamIdentifier(
                                                     StreamName.identifierOf(stream.name())))
                             .build());
-        } else if (options.wantsRevisions()) {
-            sendLast(bounds.getNextVersion() - 1);
+            call.finish();
+        } else {
+            finish(bounds.getNextVersion() - 1);
         }
     }
 
-    private void sendLast(long revision) {
-        call.send(ReadResp.newBuilder().setLastStreamPosition(revision).build());
+    private void finish(long lastRevision) {
+        if (options.wantsRevisions()) {
+            call.send(ReadResp.newBuilder().setLastStreamPosition(lastRevision).build());
+        }
+        call.finish();
     }
 }

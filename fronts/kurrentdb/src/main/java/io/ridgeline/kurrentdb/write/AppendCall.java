@@ -1,50 +1,85 @@
 package io.ridgeline.kurrentdb.write;
 
-import io.grpc.Deadline;
 import io.kurrent.dbclient.proto.shared.Shared;
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.AppendReq;
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.AppendResp;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.kurrentdb.call.FrontCall;
+import io.ridgeline.kurrentdb.call.RequestHandler;
 import io.ridgeline.kurrentdb.event.Events;
 import io.ridgeline.kurrentdb.event.ExpectedRevision;
 import io.ridgeline.kurrentdb.event.StreamName;
+import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Serves `Append`: a message with the options, and then one for each event.
-public final class AppendCall {
+public final class AppendCall implements RequestHandler {
     private static final Shared.Empty EMPTY = Shared.Empty.getDefaultInstance();
 
-    private AppendCall() {}
+    private final FrontCall call;
+    private final EventBudget budget;
 
-    /// Appends the events once the client has sent all of them.
-    public static void serve(FrontCall call) {
-        Deadline complete = call.requestDeadline();
-        AppendReq first = call.request(AppendReq.parser());
-        if (!first.hasOptions()) {
+    /// Null before the first message.
+    private @Nullable Write write;
+
+    private boolean isSubmitted;
+
+    /// Creates the handler of a call.
+    public AppendCall(FrontCall call) {
+        this.call = call;
+        budget = new EventBudget(call.requestMemory(), call.config().limits());
+    }
+
+    @Override
+    public void onMessage(byte[] message) {
+        AppendReq request = Require.parsed(AppendReq.parser(), message);
+        if (write != null) {
+            write.events().add(budget.add(eventOf(write.stream(), request)));
+        } else if (request.hasOptions()) {
+            AppendReq.Options options = request.getOptions();
+            write =
+                    new Write(
+                            StreamName.of(options.getStreamIdentifier()),
+                            ExpectedRevision.ofField(
+                                    options.getExpectedStreamRevisionCase().getNumber(),
+                                    options.getRevision()),
+                            new ArrayList<>());
+        } else {
             throw RefusedException.invalid("options", "must come before the events");
         }
-        AppendReq.Options options = first.getOptions();
-        StreamName stream = StreamName.of(options.getStreamIdentifier());
-        ExpectedRevision expected =
-                ExpectedRevision.ofField(
-                        options.getExpectedStreamRevisionCase().getNumber(), options.getRevision());
-        try (EventBudget budget = new EventBudget(call.requestMemory(), call.config().limits())) {
-            List<NewEvent> events = new ArrayList<>();
-            for (AppendReq next = call.receiveRest(AppendReq.parser(), complete);
-                    next != null;
-                    next = call.receiveRest(AppendReq.parser(), complete)) {
-                events.add(budget.add(eventOf(stream, next)));
-            }
+        call.requestNext();
+    }
+
+    @Override
+    public void onLastMessage() {
+        if (write == null) {
+            throw new RefusedException(Refusal.missingRequest());
+        }
+        new Writer(call.store(), call.deadline()).begin(List.of(write), this::answer);
+        isSubmitted = true;
+    }
+
+    private void answer(Supplier<WriteResult> result) {
+        try (budget) {
             call.send(
-                    switch (new Writer(call.store(), call.deadline())
-                            .append(new Write(stream, expected, events))) {
+                    switch (result.get()) {
                         case WriteResult.Written written -> success(written);
                         case WriteResult.Conflict conflict ->
-                                wrongRevision(expected, conflict.current());
+                                wrongRevision(conflict.write().expected(), conflict.current());
                     });
+        }
+        call.finish();
+    }
+
+    @Override
+    public void onEnded() {
+        if (!isSubmitted) {
+            budget.close();
         }
     }
 

@@ -1,7 +1,6 @@
 package io.ridgeline.kurrentdb.write;
 
 import com.google.protobuf.MessageLite;
-import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -16,6 +15,7 @@ import io.kurrentdb.protocol.v2.streams.errors.StreamTombstonedErrorDetails;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.kurrentdb.call.ClientErrors;
 import io.ridgeline.kurrentdb.call.FrontCall;
+import io.ridgeline.kurrentdb.call.RequestHandler;
 import io.ridgeline.kurrentdb.event.ExpectedRevision;
 import io.ridgeline.kurrentdb.event.StreamName;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -24,30 +24,60 @@ import io.ridgeline.runtime.refusal.Require;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /// Serves `AppendSession` of version 2: a message for each stream, all appended or none.
-public final class AppendSessionCall {
+public final class AppendSessionCall implements RequestHandler {
     /// The maximum number of parts of `AppendAcross`.
     private static final int STREAMS_MAX = 16;
 
-    private AppendSessionCall() {}
+    private final FrontCall call;
+    private final EventBudget budget;
+    private final List<Write> writes = new ArrayList<>();
+    private boolean isSubmitted;
 
-    /// Appends the records once the client has sent all of them.
-    public static void serve(FrontCall call) {
-        Deadline complete = call.requestDeadline();
-        try (EventBudget budget = new EventBudget(call.requestMemory(), call.config().limits())) {
-            List<Write> writes = new ArrayList<>();
-            for (AppendRequest next = call.request(AppendRequest.parser());
-                    next != null;
-                    next = call.receiveRest(AppendRequest.parser(), complete)) {
-                writes.add(toWrite(next, writes, budget));
-            }
-            switch (new Writer(call.store(), call.deadline()).appendAcross(writes)) {
+    /// Creates the handler of a call.
+    public AppendSessionCall(FrontCall call) {
+        this.call = call;
+        budget = new EventBudget(call.requestMemory(), call.config().limits());
+    }
+
+    @Override
+    public void onMessage(byte[] message) {
+        writes.add(toWrite(Require.parsed(AppendRequest.parser(), message), writes, budget));
+        call.requestNext();
+    }
+
+    @Override
+    public void onLastMessage() {
+        if (writes.isEmpty()) {
+            throw new RefusedException(Refusal.missingRequest());
+        }
+        new Writer(call.store(), call.deadline()).begin(writes, this::answer);
+        isSubmitted = true;
+    }
+
+    private void answer(Supplier<WriteResult> result) {
+        try (budget) {
+            switch (result.get()) {
                 case WriteResult.Written written -> call.send(success(writes, written));
                 case WriteResult.Conflict conflict -> throw wrongRevision(conflict);
             }
         } catch (RefusedException e) {
-            throw translate(e.refusal());
+            onRefused(e);
+        }
+        call.finish();
+    }
+
+    @Override
+    public void onRefused(RefusedException refusal) {
+        throw translate(refusal.refusal());
+    }
+
+    @Override
+    public void onEnded() {
+        if (!isSubmitted) {
+            budget.close();
         }
     }
 

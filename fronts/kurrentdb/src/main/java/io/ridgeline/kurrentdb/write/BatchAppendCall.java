@@ -3,26 +3,28 @@ package io.ridgeline.kurrentdb.write;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.BatchAppendReq;
-import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.call.LocalStore;
+import io.ridgeline.kurrentdb.call.RequestHandler;
 import io.ridgeline.kurrentdb.call.Retries;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Serves `BatchAppend`: a long call with any number of appends, which are answered in any order.
-/// They are submitted in the order of their last messages.
-public final class BatchAppendCall {
+/// They are submitted in the order of their last messages. Its state belongs to the connection's
+/// thread.
+public final class BatchAppendCall implements RequestHandler {
     /// The maximum number of appends of which only a part has arrived.
     private static final int INCOMPLETE_MAX = 64;
 
-    /// The maximum number of unanswered appends. Each has a virtual thread.
+    /// The maximum number of unanswered appends. Each may need a virtual thread.
     private static final int UNANSWERED_MAX = 256;
 
     /// The maximum size of the id and the options that are kept for each append.
@@ -36,55 +38,88 @@ public final class BatchAppendCall {
     /// By the bytes of their correlation ids.
     private final SequencedMap<ByteString, BatchedAppend> incomplete = new LinkedHashMap<>();
 
-    // Guarded by this.
     private int unanswered;
     private long unansweredBytes;
+    private boolean isPaused;
+    private boolean isInputOver;
+
+    /// Ends the call once all appends are answered.
     private @Nullable RefusedException failure;
 
-    private BatchAppendCall(FrontCall call) {
+    /// Creates the handler of a call.
+    public BatchAppendCall(FrontCall call) {
         this.call = call;
         store = call.store();
-
         unansweredBytesMax = call.config().limits().callBytes().asLongValue();
+        call.expectRestBy(null);
     }
 
-    /// Serves appends until the client has sent all, or the node cannot write any more.
-    public static void serve(FrontCall call) {
-        new BatchAppendCall(call).run();
-    }
-
-    private void run() {
-        call.replaceEarlyRefusals(this::coveringUnanswered);
-        try {
-            for (BatchAppendReq request = next(); request != null; request = next()) {
-                accept(request);
-            }
-            if (!incomplete.isEmpty()) {
-                throw RefusedException.invalid(
-                        "is_final",
-                        "is missing; the call ended within an append, which was not written");
-            }
-        } catch (RefusedException e) {
-            failUnlessFailed(e);
-        } finally {
-            incomplete.values().forEach(BatchedAppend::close);
+    @Override
+    public void onMessage(byte[] message) {
+        if (isInputOver) {
+            return;
         }
-        synchronized (this) {
-            awaitAnswers(() -> unanswered == 0);
-            if (failure != null) {
-                throw failure;
-            }
+        accept(Require.parsed(BatchAppendReq.parser(), message));
+        if (hasRoom()) {
+            receiveNext();
+        } else {
+            call.expectRestBy(null);
+            call.pause();
+            isPaused = true;
         }
     }
 
-    private @Nullable BatchAppendReq next() {
-        if (!hasRoom()) {
-            call.whilePaused(() -> awaitAnswers(this::hasRoom));
+    private void receiveNext() {
+        call.expectRestBy(
+                incomplete.isEmpty() ? null : incomplete.firstEntry().getValue().completeBy());
+        call.requestNext();
+    }
+
+    @Override
+    public void onLastMessage() {
+        if (!incomplete.isEmpty()) {
+            throw RefusedException.invalid(
+                    "is_final",
+                    "is missing; the call ended within an append, which was not written");
         }
-        return incomplete.isEmpty()
-                ? call.receive(BatchAppendReq.parser())
-                : call.receiveRest(
-                        BatchAppendReq.parser(), incomplete.firstEntry().getValue().completeBy());
+        endInput();
+    }
+
+    @Override
+    public void onRefused(RefusedException refusal) {
+        if (failure == null) {
+            failure = refusal;
+        }
+        endInput();
+    }
+
+    @Override
+    public Refusal explain(Refusal early) {
+        return unanswered == 0 && failure == null
+                ? early
+                : Retries.unknownOutcome(new RefusedException(early)).refusal();
+    }
+
+    @Override
+    public void onEnded() {
+        incomplete.values().forEach(BatchedAppend::close);
+        incomplete.clear();
+    }
+
+    private void endInput() {
+        isInputOver = true;
+        call.expectRestBy(null);
+        onEnded();
+        finishIfAnswered();
+    }
+
+    private void finishIfAnswered() {
+        if (!isInputOver || unanswered > 0) {
+            return;
+        } else if (failure != null) {
+            throw failure;
+        }
+        call.finish();
     }
 
     private void accept(BatchAppendReq request) {
@@ -112,91 +147,57 @@ public final class BatchAppendCall {
 
     private void submit(BatchedAppend append) {
         long bytes = append.bytes();
-        count(1, bytes);
-        Supplier<WriteResult> result = begin(append);
-        call.fork(() -> {
-            try (append) {
-                answer(append.responses(), result);
-            } finally {
-                count(-1, -bytes);
-            }
-        });
-    }
-
-    /// {@return the blocking rest of an append}
-    private Supplier<WriteResult> begin(BatchedAppend append) {
+        unanswered++;
+        unansweredBytes += bytes;
+        Consumer<Supplier<WriteResult>> answer =
+                result -> {
+                    try (append) {
+                        answer(append.responses(), result);
+                    }
+                    call.whenReady(() -> onAnswered(bytes));
+                };
         Write write;
         try {
             write = append.toWrite();
         } catch (RefusedException e) {
-            return () -> {
+            answer.accept(() -> {
                 throw e;
-            };
+            });
+            return;
         }
-        Writer writer = new Writer(store, append.deadline());
-        if (write.events().isEmpty() || write.stream().isMetadata()) {
-            return () -> writer.append(write);
-        }
-        CompletableFuture<AppendResponse> firstAttempt =
-                store.store().append(write.toRequest().build());
-        return () -> writer.complete(write, firstAttempt);
+        new Writer(store, append.deadline()).begin(List.of(write), answer);
     }
 
     private void answer(BatchResponses responses, Supplier<WriteResult> result) {
         try {
             call.send(responses.of(result.get()));
         } catch (RefusedException e) {
-            if (Status.fromThrowable(e.refusal().toException()).getCode()
-                    == Status.Code.UNAVAILABLE) {
-                // No response says this, and only a failed call makes clients look for another
-                // node.
-                failUnavailable(e);
+            if (e.refusal().statusCode() != Status.Code.UNAVAILABLE) {
+                call.send(responses.of(e.refusal()));
                 return;
             }
-            call.send(responses.of(e.refusal()));
-        }
-        call.awaitReady();
-    }
-
-    /// The error stands for all appends without a response, so it cannot say that nothing happened.
-    private void failUnavailable(RefusedException cause) {
-        synchronized (this) {
-            failure = Retries.unknownOutcome(cause);
-        }
-        call.stopReceiving();
-    }
-
-    private synchronized void failUnlessFailed(RefusedException cause) {
-        if (failure == null) {
-            failure = cause;
+            // No response says this, and only a failed call makes clients look for another node.
+            // Its error
+            // stands for all appends without a response, so it cannot say that nothing happened.
+            call.onConnection(() -> {
+                failure = Retries.unknownOutcome(e);
+                endInput();
+            });
         }
     }
 
-    private synchronized Refusal coveringUnanswered(Refusal refusal) {
-        return unanswered == 0 && failure == null
-                ? refusal
-                : Retries.unknownOutcome(new RefusedException(refusal)).refusal();
+    private void onAnswered(long bytes) {
+        unanswered--;
+        unansweredBytes -= bytes;
+        if (isPaused && hasRoom() && !isInputOver) {
+            isPaused = false;
+            call.resume();
+            receiveNext();
+        }
+        finishIfAnswered();
     }
 
-    private synchronized boolean hasRoom() {
+    private boolean hasRoom() {
         return unanswered < UNANSWERED_MAX && unansweredBytes < unansweredBytesMax;
-    }
-
-    private synchronized void count(int appends, long bytes) {
-        unanswered += appends;
-        unansweredBytes += bytes;
-        notifyAll();
-    }
-
-    /// Ends even if the client has left, since all appends then fail.
-    private synchronized void awaitAnswers(BooleanSupplier isEnough) {
-        try {
-            while (!isEnough.getAsBoolean()) {
-                wait();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw Status.CANCELLED.withCause(e).asRuntimeException();
-        }
     }
 }

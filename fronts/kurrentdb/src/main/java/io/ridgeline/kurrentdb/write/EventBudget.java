@@ -29,7 +29,7 @@ final class EventBudget implements AutoCloseable {
     /// {@return the event, once it is counted}
     ///
     /// @throws RefusedException if the append is too large, or memory is short
-    NewEvent add(NewEvent.Builder builder) {
+    synchronized NewEvent add(NewEvent.Builder builder) {
         NewEvent event = builder.build();
         events++;
         bytes += event.getSerializedSize();
@@ -52,12 +52,12 @@ final class EventBudget implements AutoCloseable {
     }
 
     /// {@return the memory that the events take}
-    long takenBytes() {
+    synchronized long takenBytes() {
         return takenBytes;
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         memory.release(takenBytes);
         takenBytes = 0;
     }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,29 +46,45 @@ final class Writer {
         retries = new Retries(store.call(), deadline);
     }
 
-    /// Appends to a stream.
-    WriteResult append(Write write) {
-        if (write.events().isEmpty()) {
-            return check(write);
-        } else if (write.stream().isMetadata()) {
-            SetStreamMetadataRequest request =
-                    SetStreamMetadataRequest.newBuilder()
-                            .setAppend(write.toRequest())
-                            .setChangesOnly(true)
-                            .build();
-            return run(
-                    List.of(write),
-                    () ->
-                            List.of(
-                                    store.<AppendResponse>attempt(
-                                            each -> each.setMetadata(request),
-                                            retries.deadline())));
+    /// Begins to append to one stream, or to several ordinary ones. Does not block.
+    ///
+    /// @param answer gets a supplier of the result, which may throw [RefusedException]. It runs on
+    ///   the connection's thread if the result is known, and otherwise on a virtual thread
+    void begin(List<Write> writes, Consumer<Supplier<WriteResult>> answer) {
+        Write write = writes.getFirst();
+        if (writes.size() > 1 || write.events().isEmpty() || write.stream().isMetadata()) {
+            store.call()
+                    .fork(() ->
+                            answer.accept(() ->
+                                    writes.size() > 1
+                                            ? appendAcross(writes)
+                                            : write.events().isEmpty()
+                                                    ? check(write)
+                                                    : setMetadata(write)));
+            return;
         }
-        return submit(write, write.toRequest().build());
+        CompletableFuture<AppendResponse> first =
+                store.begin(each -> each.append(write.toRequest().build()), retries.deadline());
+        store.call()
+                .after(
+                        first,
+                        response -> !response.getDuplicate(),
+                        response -> answer.accept(() -> written(List.of(response))),
+                        () -> answer.accept(() -> complete(write, first)));
     }
 
-    /// Completes an append to an ordinary stream whose first attempt has begun.
-    WriteResult complete(Write write, CompletableFuture<AppendResponse> firstAttempt) {
+    private WriteResult setMetadata(Write write) {
+        SetStreamMetadataRequest request =
+                SetStreamMetadataRequest.newBuilder()
+                        .setAppend(write.toRequest())
+                        .setChangesOnly(true)
+                        .build();
+        return run(
+                List.of(write),
+                () -> List.of(this.<AppendResponse>attempt(each -> each.setMetadata(request))));
+    }
+
+    private WriteResult complete(Write write, CompletableFuture<AppendResponse> firstAttempt) {
         Deque<CompletableFuture<AppendResponse>> begun = new ArrayDeque<>(List.of(firstAttempt));
         return run(
                 List.of(write),
@@ -78,11 +95,7 @@ final class Writer {
                                         : LocalStore.await(begun.remove(), retries.deadline())));
     }
 
-    /// Appends to several ordinary streams.
-    WriteResult appendAcross(List<Write> writes) {
-        if (writes.size() == 1) {
-            return append(writes.getFirst());
-        }
+    private WriteResult appendAcross(List<Write> writes) {
         AppendAcrossRequest.Builder parts = AppendAcrossRequest.newBuilder();
         writes.forEach(write -> parts.addParts(write.toRequest()));
         AppendAcrossRequest request = parts.build();
@@ -95,7 +108,8 @@ final class Writer {
     WriteResult trim(StreamName stream, ExpectedRevision expected, Trim.Builder extent) {
         Write write = new Write(stream, expected, List.of());
         extent.setId(Ids.encode(UUID.randomUUID())).setStream(stream.name());
-        return submit(write, write.toRequest().setTrim(extent).build());
+        AppendRequest request = write.toRequest().setTrim(extent).build();
+        return run(List.of(write), () -> List.of(attempt(request)));
     }
 
     /// An append without events only checks the revision.
@@ -105,10 +119,6 @@ final class Writer {
         return write.expected().holdsFor(bounds)
                 ? new WriteResult.Written(List.of(current), 0)
                 : conflict(write, current);
-    }
-
-    private WriteResult submit(Write write, AppendRequest request) {
-        return run(List.of(write), () -> List.of(attempt(request)));
     }
 
     private AppendResponse attempt(AppendRequest request) {
@@ -149,8 +159,6 @@ final class Writer {
                 default -> throw e;
             };
         }
-        List<Long> revisions = new ArrayList<>();
-        long position = 0;
         for (int i = 0; i < writes.size(); i++) {
             AppendResponse response = responses.get(i);
             StreamVersions versions = response.getStreams(0);
@@ -163,7 +171,15 @@ final class Writer {
                                         versions.getLastVersion(),
                                         versions.getStream()));
             }
-            revisions.add(versions.getLastVersion());
+        }
+        return written(responses);
+    }
+
+    private static WriteResult written(List<AppendResponse> responses) {
+        List<Long> revisions = new ArrayList<>(responses.size());
+        long position = 0;
+        for (AppendResponse response : responses) {
+            revisions.add(response.getStreams(0).getLastVersion());
             position = Math.max(position, response.getLastOrdinal());
         }
         return new WriteResult.Written(revisions, position);

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kurrent.dbclient.proto.shared.Shared;
+import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp;
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Transaction;
@@ -78,7 +80,9 @@ class EventsTest {
                 new StoredEvent(
                         new PartitionId(2), 0, transaction, transaction.firstEvent(), false);
 
-        var event = Events.toResponse(stored, true).getEvent().getEvent();
+        ProtoOutput out = new ProtoOutput(0);
+        EventWriter.write(out, stored, true);
+        var event = out.toMessage().as(ReadResp.parser()).getEvent().getEvent();
 
         assertThat(event.getId().getString()).isEqualTo(ID.toString());
         assertThat(

@@ -12,6 +12,7 @@ import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.thread.NodeThreads;
 import jakarta.inject.Singleton;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The access control and the limits for requests that all gRPC calls pass.
 @Singleton
@@ -28,6 +29,7 @@ final class CallGuards {
     private final long messageBytesMax;
     private final RequestLimiter limiter;
     private final OpenCalls openCalls;
+    private final AtomicBoolean hasTimers = new AtomicBoolean();
 
     CallGuards(Node node, AccessControl access, OpenCalls openCalls) {
         this.node = node;
@@ -57,6 +59,10 @@ final class CallGuards {
     /// Starts the checks that repeat. Each has its own thread, because some may have to wait for a
     /// disk or for other servers.
     void startTimers() {
+        // Each event loop builds the server.
+        if (hasTimers.getAndSet(true)) {
+            return;
+        }
         NodeThreads threads = node.features().context().threads();
         threads.timer("call-limits")
                 .repeat(

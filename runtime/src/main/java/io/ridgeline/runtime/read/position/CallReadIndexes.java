@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.read.position;
 
 import io.ridgeline.engine.request.ReadIndexRequest.Level;
+import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -51,7 +52,15 @@ public final class CallReadIndexes {
     public void requireLatest(
             Partition partition, @Nullable String partitionKey, long sequence, long deadlineNanos) {
         ConfirmedLog.readableState(partition);
-        ask(partition, new Level.Linearizable(partitionKey), sequence, deadlineNanos);
+        ReadIndexResult.Ready standing = partition.standingReadIndex();
+        ReadIndex.UpTo index = standing == null ? null : ReadIndex.UpTo.of(standing);
+        if (index != null
+                && sequence <= index.lastSequence()
+                && !needsPublishedState(partition, index)) {
+            known.put(partition.id(), index);
+        } else {
+            ask(partition, new Level.Linearizable(partitionKey), sequence, deadlineNanos);
+        }
     }
 
     private void ask(Partition partition, Level level, long sequence, long deadlineNanos) {

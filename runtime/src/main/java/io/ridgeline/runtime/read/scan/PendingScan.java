@@ -172,7 +172,8 @@ public final class PendingScan {
                 readIndexes.requireLatest(partition, null, -1, context.deadlineNanos());
             }
         }
-        return exists ? next : null;
+        // The answers may be known at once, and then nothing wakes the reader.
+        return exists ? next : planWithStart();
     }
 
     /// {@return the error for a start beyond the end, where no client can have read; otherwise

@@ -221,6 +221,11 @@ public record ScanRequest(
         };
     }
 
+    /// {@return whether it reads a stream or a partition key}
+    public boolean isOfOneKey() {
+        return source instanceof Source.OfStream || source instanceof Source.OfKey;
+    }
+
     private static Source stream(String stream, String partitionKey) {
         return new Source.OfStream(streamKey(stream, partitionKey));
     }

@@ -15,9 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads one partition at a time: a single one, or those of a key from parent to child (E11).
 final class SerialScan extends EventScan {
+    private static final int USUAL_ENTRY_BYTES = 400;
+    private static final int PAGE_GROWTH = 16;
+
     private final Iterator<Partition> following;
     private final @Nullable LocalPartitions partitions;
     private ScanLane lane;
+
+    /// Keeps a read with a small limit from loading a whole page. It grows if that was not enough.
+    private int pageBytesMax;
 
     /// @param partitions checks the children that a scan without an end finds
     SerialScan(
@@ -28,6 +34,9 @@ final class SerialScan extends EventScan {
             ScanSink sink) {
         super(plan, scope, sink);
         this.partitions = partitions;
+        pageBytesMax =
+                USUAL_ENTRY_BYTES
+                        * Math.clamp(scope.limit(), 1, Integer.MAX_VALUE / USUAL_ENTRY_BYTES);
         lane = plan.lanes().getFirst();
         lane.cursor().narrowTo(scope.filter());
         begun.add(lane);
@@ -39,7 +48,9 @@ final class SerialScan extends EventScan {
 
     @Override
     public LogMerge.Pause step(int pageBytes) {
-        boolean mayHaveMore = scope.isEndless() ? readNew(pageBytes) : readToEnd(pageBytes);
+        int bytes = Math.min(pageBytes, pageBytesMax);
+        pageBytesMax = Math.clamp((long) PAGE_GROWTH * pageBytesMax, 1, Integer.MAX_VALUE);
+        boolean mayHaveMore = scope.isEndless() ? readNew(bytes) : readToEnd(bytes);
         return mayHaveMore ? LogMerge.Pause.YIELDED : LogMerge.Pause.DRAINED;
     }
 
