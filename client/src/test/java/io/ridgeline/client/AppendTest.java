@@ -140,6 +140,9 @@ class AppendTest {
 
     @Nested
     class Many {
+        /// The number of messages that the client sends without waiting for an answer.
+        private static final int UNANSWERED_MESSAGES = 64;
+
         @Test
         void keepTheirOrderAndShareMessages() {
             server.hold();
@@ -156,7 +159,7 @@ class AppendTest {
                             IntStream.range(0, 5_000).mapToObj(Integer::toString).toList());
             assertThat(server.messages())
                     .as("5,000 appends")
-                    .hasSizeLessThan(50)
+                    .hasSizeLessThan(UNANSWERED_MESSAGES + 50)
                     .allMatch(it -> it.getAppendsCount() <= 1_000);
         }
 
@@ -165,10 +168,11 @@ class AppendTest {
             client.append("a").event("T", "0").send();
             server.hold();
             List<CompletableFuture<?>> results = new ArrayList<>();
-            for (int i = 0; i < 2; i++) {
+            for (int i = 0; i < UNANSWERED_MESSAGES; i++) {
                 int before = server.messages().size();
                 results.add(client.append("a").event("T", "1").sendAsync());
-                await().until(() -> server.messages().size() == before + 1);
+                await().pollInterval(Duration.ofMillis(2))
+                        .until(() -> server.messages().size() == before + 1);
             }
             int before = server.messages().size();
             for (int i = 0; i < 100; i++) {

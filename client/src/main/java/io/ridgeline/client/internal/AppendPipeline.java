@@ -35,8 +35,10 @@ final class AppendPipeline {
     private static final int MESSAGE_APPENDS_MAX = 1_000;
     private static final int UNANSWERED_BYTES_MAX = 8 * 1024 * 1024;
 
-    /// The number of unanswered messages above which only full batches are sent.
-    private static final int UNANSWERED_MESSAGES = 2;
+    /// The number of unanswered messages above which only full batches are sent. An append that is
+    /// held back misses the next sync, so the limit only keeps a fast producer from flooding the
+    /// node with tiny messages.
+    private static final int UNANSWERED_MESSAGES = 64;
 
     /// Above gRPC's default of 32 KiB, which a single message exceeds.
     private static final int READY_BYTES = 1024 * 1024;
