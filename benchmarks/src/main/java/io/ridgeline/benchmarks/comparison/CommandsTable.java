@@ -3,26 +3,34 @@ package io.ridgeline.benchmarks.comparison;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ridgeline.benchmarks.process.Processes;
+import io.ridgeline.benchmarks.process.SlowDisk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Compares the commands of an application, each a load and an append, with a plain PostgreSQL
 /// table. It starts its own servers. With several nodes, PostgreSQL has a synchronous standby.
 ///
 /// @param folder an empty directory that the user `postgres` can access
-record CommandsTable(Path root, Path folder, int nodes) {
+/// @param options further options of `ridgeline bench commands`
+record CommandsTable(Path root, Path folder, int nodes, List<String> options) {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int TURN_SECONDS = 4;
+    private static final int TURN_SECONDS = 2;
+    private static final Duration CLOUD_SYNC = Duration.ofMillis(2);
 
     /// {@return the table in Markdown}
-    String measure() throws IOException {
+    ///
+    /// @param slowDisk the file that sets the delay of all syncs; null to measure without a delay
+    ///   only
+    String measure(@Nullable Path slowDisk) throws IOException {
         StringBuilder table =
                 new StringBuilder(
-                        "| %s | callers | Ridgeline | events read | PostgreSQL | events read | ratio |%n"
+                        "| %s | callers | events read | Ridgeline | p99 | PostgreSQL | p99 | ratio |%n"
                                 .formatted(nodes == 1 ? "one node" : nodes + " nodes"));
-        table.append("| --- | --- | --- | --- | --- | --- | --- |\n");
+        table.append("| --- | --- | --- | --- | --- | --- | --- | --- |\n");
         try (PostgreSql postgres = new PostgreSql(folder, nodes > 1, TURN_SECONDS);
                 RidgelineCluster ridgeline =
                         new RidgelineCluster(root, folder, nodes, TURN_SECONDS, 0)) {
@@ -36,25 +44,42 @@ record CommandsTable(Path root, Path folder, int nodes) {
             command.addAll(
                     List.of("--server", ridgeline.servers(), "--postgres", postgres.jdbcUrl()));
             command.addAll(List.of("--seconds", Integer.toString(TURN_SECONDS)));
-
-            for (String line : Processes.run(command).lines().toList()) {
-                table.append(row(JSON.readTree(line)));
+            command.addAll(options);
+            table.append(rows(command, ""));
+            if (slowDisk == null) {
+                return table
+                        + "\nRead the query, then append with its condition, to plain appends: %.2f%n"
+                                .formatted(QueryLoad.ratio(ridgeline.servers()));
             }
-            return table
-                    + "\nRead the query, then append with its condition, to plain appends: %.2f%n"
-                            .formatted(QueryLoad.ratio(ridgeline.servers()));
+            SlowDisk.set(slowDisk, CLOUD_SYNC);
+            try {
+                return table
+                        + rows(command, ", %d ms more for a sync".formatted(CLOUD_SYNC.toMillis()));
+            } finally {
+                SlowDisk.set(slowDisk, Duration.ZERO);
+            }
         }
     }
 
-    private static String row(JsonNode result) {
-        return "| %s | %d | %,.0f/s | %d | %,.0f/s | %d | **%.2f** |%n"
-                .formatted(
-                        result.path("cached").asBoolean() ? "`Aggregates`" : "read and append",
-                        result.path("callers").asInt(),
-                        result.path("perSecond").asDouble(),
-                        result.path("eventsPerLoad").asInt(),
-                        result.path("postgresPerSecond").asDouble(),
-                        result.path("postgresEventsPerLoad").asInt(),
-                        result.path("ratio").asDouble());
+    private static String rows(List<String> command, String disk) throws IOException {
+        StringBuilder rows = new StringBuilder();
+        for (String line : Processes.run(command).lines().toList()) {
+            JsonNode result = JSON.readTree(line);
+            rows.append(
+                    "| %s%s | %d | %d | %,.0f/s | %.1f ms | %,.0f/s | %.1f ms | **%.2f** |%n"
+                            .formatted(
+                                    result.path("cached").asBoolean()
+                                            ? "cached state"
+                                            : "load and append",
+                                    disk,
+                                    result.path("callers").asInt(),
+                                    result.path("eventsPerLoad").asInt(),
+                                    result.path("perSecond").asDouble(),
+                                    result.path("p99Micros").asDouble() / 1e3,
+                                    result.path("postgresPerSecond").asDouble(),
+                                    result.path("postgresP99Micros").asDouble() / 1e3,
+                                    result.path("ratio").asDouble()));
+        }
+        return rows.toString();
     }
 }

@@ -51,7 +51,9 @@ public final class Comparison implements Callable<Integer> {
                     Map.entry("--http", List.of("--seconds", "--warm-up")),
                     Map.entry("--searches", List.of("--in-postgres")),
                     Map.entry("--retention", List.of("--in-postgres")),
-                    Map.entry("--commands", List.of("--nodes")),
+                    Map.entry("--commands", List.of("--nodes", "--warm-up", "--slow-disk")),
+                    Map.entry("--aged", List.of()),
+                    Map.entry("--calls", List.of("--seconds", "--warm-up", "--umadb")),
                     Map.entry("--targets", List.of("--previous")),
                     Map.entry("--turns", List.of("--seconds", "--warm-up", "--nodes")));
 
@@ -138,6 +140,33 @@ public final class Comparison implements Callable<Integer> {
     boolean onlyCommands;
 
     @Option(
+            names = "--slow-disk",
+            hidden = true,
+            description = "The file that sets the delay of syncs, which the script provides.")
+    @Nullable Path slowDisk;
+
+    @Option(
+            names = "--calls",
+            description =
+                    "Only compare single calls, with a connection for each caller, with UmaDB. Prints a table.")
+    boolean onlyCalls;
+
+    @Option(
+            names = "--umadb",
+            hidden = true,
+            description = "UmaDB's server, which the script installs.")
+    Path umaDb = Path.of("umadb");
+
+    @Option(
+            names = "--aged",
+            arity = "0..1",
+            fallbackValue = "10",
+            paramLabel = "MILLIONS",
+            description =
+                    "Only compare cold reads in an old store of this many events (${FALLBACK-VALUE}) with PostgreSQL. Prints a table.")
+    int agedMillions;
+
+    @Option(
             names = "--targets",
             description =
                     "Print the tables of --commands, for one node and three, of --searches and of --writes.")
@@ -214,8 +243,34 @@ public final class Comparison implements Callable<Integer> {
         if (onlyCommands || withTargets || (isUsual && !onlyAppends && !skipsPostgres)) {
             for (int count : withTargets ? List.of(1, BASELINE_NODES) : List.of(nodes)) {
                 inNewFolder((_, folder) ->
-                        System.out.println(new CommandsTable(root, folder, count).measure()));
+                        System.out.println(
+                                new CommandsTable(
+                                                root,
+                                                folder,
+                                                count,
+                                                onlyCommands
+                                                                && spec.commandLine()
+                                                                        .getParseResult()
+                                                                        .hasMatchedOption(
+                                                                                "--warm-up")
+                                                        ? List.of(
+                                                                "--warm-up",
+                                                                Integer.toString(warmUpSeconds))
+                                                        : List.of())
+                                        .measure(slowDisk)));
             }
+        }
+        if (spec.commandLine().getParseResult().hasMatchedOption("--aged")) {
+            if (agedMillions < 1) {
+                throw new ParameterException(spec.commandLine(), "--aged takes a number from 1");
+            }
+            inNewFolder((_, folder) ->
+                    System.out.print(new AgedTable(root, folder, agedMillions).measure()));
+        }
+        if (onlyCalls) {
+            inNewFolder((_, folder) ->
+                    System.out.print(
+                            new CallsTable(root, folder, umaDb, seconds, warmUpSeconds).measure()));
         }
         if (withSearches || withTargets) {
             inNewFolder(this::measureSearches);

@@ -1,6 +1,6 @@
 package io.ridgeline.benchmarks.comparison;
 
-import io.ridgeline.benchmarks.process.Processes;
+import io.ridgeline.benchmarks.process.PageCache;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.Appender;
 import io.ridgeline.client.EventData;
@@ -9,12 +9,9 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.SortedSet;
-import java.util.stream.Stream;
 
 /// Measures how much slower Ridgeline becomes as the store grows. The table has a row for each
 /// size.
@@ -104,7 +101,7 @@ final class GrowthTable {
             bulk = fill(cluster, target);
         }
         // After a restart, nothing is cached.
-        dropPageCache(folder);
+        PageCache.drop(folder);
         try (RidgelineCluster cluster = start();
                 RidgelineClient client = cluster.connect()) {
             // The newest streams warm up the code, but not the caches for the oldest ones.
@@ -171,15 +168,5 @@ final class GrowthTable {
             throw new IllegalStateException(stream + " has " + count + " events");
         }
         return micros;
-    }
-
-    /// Removes files from the page cache of the operating system.
-    private static void dropPageCache(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Processes.run(
-                        List.of("dd", "if=" + file, "iflag=nocache", "count=0", "status=none"));
-            }
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.ridgeline.benchmarks.comparison;
 
+import io.ridgeline.benchmarks.process.PageCache;
 import io.ridgeline.benchmarks.process.Processes;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -165,6 +166,43 @@ final class PostgreSql implements Contender {
         return Long.parseLong(sql("select sum(pg_total_relation_size(oid)) " + tables));
     }
 
+    /// Fills the table so that the events of a stream lie far apart.
+    ///
+    /// @return its size with indexes
+    long fillAged(int streams, int events, String data) throws IOException {
+        sql(
+                "insert into events (id, stream, version, type, data) select gen_random_uuid(), 'order-' || s, v, 'ItemAdded', convert_to('%s', 'UTF8') from generate_series(0, %d) v, generate_series(0, %d) s order by v, s"
+                        .formatted(data, events - 1, streams - 1));
+        sql("vacuum analyze events");
+        return Long.parseLong(sql("select pg_total_relation_size('events')"));
+    }
+
+    /// Restarts the server without anything in its caches, and loads random streams of [#fillAged].
+    AgedTable.Load loadCold(int streams, int loads) throws IOException {
+        Path data = servers.removeFirst();
+        asPostgres("pg_ctl", "-D", data.toString(), "-w", "-s", "-m", "fast", "stop");
+        PageCache.drop(data);
+        startServer(data, port);
+        Path script =
+                Files.writeString(
+                        folder.resolve("load.sql"),
+                        "\\set s random(0, %d)%nselect id, version, type, data from events where stream = 'order-' || :s order by version;%n"
+                                .formatted(streams - 1));
+        long bytes = PageCache.bytesRead();
+        String output = pgbench(script, "-t", Integer.toString(loads));
+        return new AgedTable.Load(
+                (double) (PageCache.bytesRead() - bytes) / loads, 1_000 * number(LATENCY, output));
+    }
+
+    private String pgbench(Path script, String... options) throws IOException {
+        List<String> command = new ArrayList<>(List.of(binaries.resolve("pgbench").toString()));
+        command.addAll(List.of("-n", "-M", "prepared", "-h", "127.0.0.1", "-U", "postgres"));
+        command.addAll(List.of("-p", Integer.toString(port), "-f", script.toString()));
+        command.addAll(List.of(options));
+        command.add("postgres");
+        return Processes.run(command);
+    }
+
     /// {@return the URL of the primary}
     String jdbcUrl() {
         return "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres".formatted(port);
@@ -179,13 +217,17 @@ final class PostgreSql implements Contender {
     public Measurement append(int callers, int round) throws IOException {
         Path script = folder.resolve("append.sql");
         Files.writeString(script, APPEND);
-        List<String> command = new ArrayList<>(List.of(binaries.resolve("pgbench").toString()));
-        command.addAll(List.of("-n", "-M", "prepared", "-h", "127.0.0.1", "-U", "postgres"));
-        command.addAll(List.of("-p", Integer.toString(port), "-j", "2"));
-        command.addAll(List.of("-D", "run=" + (callers * 100 + round)));
-        command.addAll(List.of("-c", Integer.toString(callers), "-T", Integer.toString(seconds)));
-        command.addAll(List.of("-f", script.toString(), "postgres"));
-        String output = Processes.run(command);
+        String output =
+                pgbench(
+                        script,
+                        "-j",
+                        "2",
+                        "-D",
+                        "run=" + (callers * 100 + round),
+                        "-c",
+                        Integer.toString(callers),
+                        "-T",
+                        Integer.toString(seconds));
         return new Measurement(number(RATE, output), 1_000 * number(LATENCY, output));
     }
 

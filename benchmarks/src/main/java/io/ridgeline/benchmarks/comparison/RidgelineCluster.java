@@ -102,6 +102,11 @@ final class RidgelineCluster implements RatedContender {
         return nodes.stream().map(RidgelineCluster::address).collect(Collectors.joining(","));
     }
 
+    /// {@return the gRPC port of the first node}
+    int port() {
+        return nodes.getFirst().get("port").asInt();
+    }
+
     /// {@return the HTTP port of the first node}
     int managementPort() {
         return nodes.getFirst().get("managementPort").asInt();

@@ -1,14 +1,12 @@
 package io.ridgeline.benchmarks.faults;
 
 import io.ridgeline.benchmarks.process.Processes;
+import io.ridgeline.benchmarks.process.SlowDisk;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -110,12 +108,7 @@ final class Hosts implements AutoCloseable {
     }
 
     void slowDisk(int host, Duration sync) throws IOException {
-        ByteBuffer millis = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder());
-        Files.write(
-                file(host, "delay"),
-                millis.putInt((int) sync.toMillis()).array(),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE);
+        SlowDisk.set(file(host, "delay"), sync);
     }
 
     void pause(int host, Duration duration) throws IOException {

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "commands: each caller loads a stream, and appends one event at the version that",
             "         it has read; then the same with the client's cache of states. Unless",
             "         given, there are 1, 16 and 64 callers, and 25,600 streams of 20 events",
-            "         after a warm-up of 60 s.",
+            "         after a warm-up of 60 s, which has half as many streams of its own.",
             "append:  each caller appends one event at a time, without a thread of its own",
             "         unless --blocking is given.",
             "bulk:    transactions of --batch events, with very many in flight.",

@@ -15,18 +15,26 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Measures what applications do for each command: load a stream, and append an event at the
 /// version that was read. Ridgeline and PostgreSQL take turns. Each caller is a platform thread
 /// with streams of its own, so nothing conflicts. The first failure ends the measurement.
+///
+/// Both stores read streams of the same length: the warm-up has streams of its own, and PostgreSQL
+/// runs as many commands as Ridgeline has in its turn.
 public final class CommandsBench {
     private static final int WARM_UP_CALLERS = 16;
 
     /// PostgreSQL's driver and the cached commands have little code to compile.
     private static final double SHORT_WARM_UP_SECONDS = 8;
+
+    /// PostgreSQL's turn ends after this multiple of Ridgeline's in any case.
+    private static final int SLOWER_MAX = 10;
 
     /// The load of a measurement.
     ///
@@ -46,10 +54,15 @@ public final class CommandsBench {
     private final String prefix =
             "bench-" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX) + "-";
     private final List<String> streams;
+    private final List<String> warmUpStreams;
 
     public CommandsBench(Settings settings) {
         this.settings = settings;
         this.streams = IntStream.range(0, settings.streams).mapToObj(i -> prefix + i).toList();
+        this.warmUpStreams =
+                IntStream.range(0, Math.max(WARM_UP_CALLERS, settings.streams / 2))
+                        .mapToObj(i -> prefix + (settings.streams + i))
+                        .toList();
     }
 
     /// {@return a row for each number of callers, and then the same with cached states}
@@ -58,33 +71,34 @@ public final class CommandsBench {
     public List<CommandsRow> measure(RidgelineClient client, @Nullable PostgresUrl database)
             throws IOException, InterruptedException {
         byte[] data = Bench.json(settings.sizeBytes);
-        int warmUpCallers = Math.min(WARM_UP_CALLERS, streams.size());
+        List<String> all = Stream.concat(streams.stream(), warmUpStreams.stream()).toList();
         double shortWarmUp = Math.min(SHORT_WARM_UP_SECONDS, settings.warmUpSeconds);
         try (PostgresCommands table = new PostgresCommands(data)) {
             CommandStore postgres = database == null ? null : table;
             if (database != null) {
                 table.fill(
                         database,
-                        Math.max(warmUpCallers, Collections.max(settings.callers)),
+                        Math.max(WARM_UP_CALLERS, Collections.max(settings.callers)),
                         prefix,
-                        streams.size(),
+                        all.size(),
                         settings.events);
             }
             RidgelineCommands ridgeline = new RidgelineCommands(client, data);
-            ridgeline.fill(streams, settings.events);
-            turn(ridgeline, warmUpCallers, settings.warmUpSeconds);
+            ridgeline.fill(all, settings.events);
+            warmUp(ridgeline, settings.warmUpSeconds);
             if (postgres != null) {
-                turn(postgres, warmUpCallers, shortWarmUp);
+                warmUp(postgres, shortWarmUp);
             }
             List<CommandsRow> rows = new ArrayList<>();
             for (int callers : settings.callers) {
                 rows.add(row(false, callers, ridgeline, postgres));
             }
             // These come last, since they would make the streams much longer for the others.
-            CommandStore cached = ridgeline.cached(streams);
-            turn(cached, warmUpCallers, shortWarmUp);
+            CommandStore cached = ridgeline.cached(all);
+            CommandStore cachedPostgres = postgres == null ? null : table.cached();
+            warmUp(cached, shortWarmUp);
             for (int callers : settings.callers) {
-                rows.add(row(true, callers, cached, postgres));
+                rows.add(row(true, callers, cached, cachedPostgres));
             }
             return rows;
         }
@@ -97,9 +111,22 @@ public final class CommandsBench {
         List<Turn> theirs = new ArrayList<>();
         List<Double> ratios = new ArrayList<>();
         for (int round = 0; round < settings.rounds; round++) {
-            ours.add(turn(ridgeline, callers, settings.seconds));
+            LongAdder commands = new LongAdder();
+            ours.add(
+                    turn(
+                            ridgeline,
+                            streams,
+                            callers,
+                            new Length(settings.seconds, Long.MAX_VALUE),
+                            commands));
             if (postgres != null) {
-                theirs.add(turn(postgres, callers, settings.seconds));
+                theirs.add(
+                        turn(
+                                postgres,
+                                streams,
+                                callers,
+                                new Length(SLOWER_MAX * settings.seconds, commands.sum()),
+                                new LongAdder()));
                 double other = theirs.getLast().result().perSecond();
                 ratios.add(other == 0 ? 0 : ours.getLast().result().perSecond() / other);
             }
@@ -119,9 +146,25 @@ public final class CommandsBench {
         return values.stream().sorted(order).toList().get((values.size() - 1) / 2);
     }
 
-    private Turn turn(CommandStore store, int callers, double seconds)
+    private void warmUp(CommandStore store, double seconds)
             throws IOException, InterruptedException {
-        Stopwatch stopwatch = new Stopwatch(0, seconds, "command");
+        turn(
+                store,
+                warmUpStreams,
+                WARM_UP_CALLERS,
+                new Length(seconds, Long.MAX_VALUE),
+                new LongAdder());
+    }
+
+    /// A turn ends at the first of these limits.
+    private record Length(double seconds, long commands) {}
+
+    /// @param done counts the commands
+    private static Turn turn(
+            CommandStore store, List<String> streams, int callers, Length length, LongAdder done)
+            throws IOException, InterruptedException {
+        Stopwatch stopwatch = new Stopwatch(0, length.seconds, "command");
+        AtomicLong left = new AtomicLong(length.commands);
         LongAdder events = new LongAdder();
         AtomicBoolean failed = new AtomicBoolean();
         List<Callable<Long>> tasks = new ArrayList<>();
@@ -131,7 +174,9 @@ public final class CommandsBench {
                 long commands = 0;
                 try {
                     for (long began = System.nanoTime();
-                            !stopwatch.isOver(began) && !failed.get();
+                            !stopwatch.isOver(began)
+                                    && !failed.get()
+                                    && left.decrementAndGet() >= 0;
                             commands++) {
                         int stream =
                                 ThreadLocalRandom.current().nextInt(streams.size() / callers)
@@ -149,10 +194,9 @@ public final class CommandsBench {
                 return commands;
             });
         }
-        long commands = 0;
         try (ExecutorService threads = Executors.newFixedThreadPool(callers)) {
             for (Future<Long> task : threads.invokeAll(tasks)) {
-                commands += task.get();
+                done.add(task.get());
             }
         } catch (ExecutionException e) {
             if (e.getCause() instanceof IOException cause) {
@@ -162,6 +206,6 @@ public final class CommandsBench {
                     ? cause
                     : new IllegalStateException(e);
         }
-        return new Turn(stopwatch.result(), events.doubleValue() / Math.max(commands, 1));
+        return new Turn(stopwatch.result(), events.doubleValue() / Math.max(done.sum(), 1));
     }
 }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The result of [CommandsBench] for one number of callers.
 ///
-/// @param cached whether Ridgeline's states came from the client's cache
+/// @param cached whether the states came from a cache in the client, for both stores
 /// @param ridgeline the turn with the median rate
 /// @param postgres the same for PostgreSQL; null if it was not measured
 /// @param ratio the median of the ratios of the turns; 0 without PostgreSQL
@@ -25,6 +25,7 @@ public record CommandsRow(
         fields.put("eventsPerLoad", Math.round(ridgeline.eventsPerLoad));
         if (postgres != null) {
             fields.put("postgresPerSecond", Math.round(postgres.result.perSecond() * 10) / 10.0);
+            fields.put("postgresP99Micros", postgres.result.p99Micros());
             fields.put("postgresEventsPerLoad", Math.round(postgres.eventsPerLoad));
             fields.put("ratio", Math.round(ratio * 100) / 100.0);
         }

@@ -9,7 +9,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Commands on a plain PostgreSQL table with unique ids and versions: one `SELECT` and one
 /// `INSERT`, with a connection for each caller. It creates a table of its own, and drops it when it
@@ -74,8 +76,7 @@ final class PostgresCommands implements CommandStore, AutoCloseable {
         Connection connection = connections.get(caller);
         long version = -1;
         int state = 0;
-        try (PreparedStatement load = connection.prepareStatement(select);
-                PreparedStatement append = connection.prepareStatement(insert)) {
+        try (PreparedStatement load = connection.prepareStatement(select)) {
             load.setString(1, stream);
             try (ResultSet rows = load.executeQuery()) {
                 while (rows.next()) {
@@ -88,15 +89,45 @@ final class PostgresCommands implements CommandStore, AutoCloseable {
                 }
             }
             sink = state;
-            append.setObject(1, UUID.randomUUID());
-            append.setString(2, stream);
-            append.setLong(3, version + 1);
-            append.setBytes(4, data);
-            append.execute();
+            append(connection, stream, version + 1);
         } catch (SQLException e) {
             throw failure(e);
         }
         return version + 1;
+    }
+
+    private void append(Connection connection, String stream, long version) throws SQLException {
+        try (PreparedStatement append = connection.prepareStatement(insert)) {
+            append.setObject(1, UUID.randomUUID());
+            append.setString(2, stream);
+            append.setLong(3, version);
+            append.setBytes(4, data);
+            append.execute();
+        }
+    }
+
+    /// {@return the same commands with the versions of all streams in a cache, so that they only
+    /// insert}
+    CommandStore cached() throws IOException {
+        Map<String, Long> versions = new ConcurrentHashMap<>();
+        try (Statement statement = connections.getFirst().createStatement();
+                ResultSet rows =
+                        statement.executeQuery(
+                                "select stream, max(version) from " + table + " group by stream")) {
+            while (rows.next()) {
+                versions.put(rows.getString(1), rows.getLong(2));
+            }
+        } catch (SQLException e) {
+            throw failure(e);
+        }
+        return (caller, stream) -> {
+            try {
+                append(connections.get(caller), stream, versions.merge(stream, 1L, Long::sum));
+                return 0;
+            } catch (SQLException e) {
+                throw failure(e);
+            }
+        };
     }
 
     private IOException failure(SQLException cause) {
