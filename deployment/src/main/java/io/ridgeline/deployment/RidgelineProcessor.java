@@ -11,6 +11,7 @@ import io.quarkus.deployment.annotations.Consume;
 import io.quarkus.deployment.annotations.ExecutionTime;
 import io.quarkus.deployment.annotations.Produce;
 import io.quarkus.deployment.annotations.Record;
+import io.quarkus.deployment.builditem.BytecodeTransformerBuildItem;
 import io.quarkus.deployment.builditem.FeatureBuildItem;
 import io.quarkus.deployment.builditem.GeneratedResourceBuildItem;
 import io.quarkus.deployment.builditem.ServiceStartBuildItem;
@@ -65,6 +66,12 @@ final class RidgelineProcessor {
     @Produce(RecorderBeanInitializedBuildItem.class)
     void preloadGrpcServer(GrpcServerPreloader preloader) {
         preloader.preload();
+    }
+
+    @BuildStep
+    BytecodeTransformerBuildItem allowSeveralGrpcLoops() {
+        return new BytecodeTransformerBuildItem(
+                GrpcPortPatch.CLASS, (_, next) -> new GrpcPortPatch(next));
     }
 
     /// Records the version of each bundled provider, for the command `ridgeline providers`.
