@@ -103,6 +103,14 @@
       <artifactId>picocli</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Contains ZstdFrames. -->
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-storage-file</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.airlift</groupId>
       <artifactId>aircompressor</artifactId>

@@ -21,6 +21,12 @@
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-spi</artifactId>
     </dependency>
+    <!-- Packs old segments: zstd in Java, without a native library to unpack. -->
+    <dependency>
+      <groupId>io.airlift</groupId>
+      <artifactId>aircompressor</artifactId>
+      <version>${aircompressor.version}</version>
+    </dependency>
     <dependency>
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-spi-tck</artifactId>
@@ -52,6 +58,7 @@
             <configuration>
               <includes>
                 <include>io/ridgeline/storage/file/disk/SimulatedDisk*</include>
+                <include>io/ridgeline/storage/file/disk/ZstdFrames*</include>
               </includes>
             </configuration>
           </execution>

@@ -72,13 +72,15 @@ class ErasureIT {
     private final RidgelineClient client = connect(cluster);
 
     private LocalCluster cluster(String name, int nodes) {
-        // Each erasure rewrites a whole segment, and each search reads all of them.
+        // Each search reads all segments. Those that an erasure ends early are packed before the
+        // next one.
         return LocalCluster.of(
                 folder.resolve(name),
                 nodes,
                 node ->
                         node.with("ridgeline.partitions", "2")
-                                .with("ridgeline.storage.file.segment-size", "2M"));
+                                .with("ridgeline.storage.file.segment-size", "2M")
+                                .with("ridgeline.storage.file.pack-after", "0s"));
     }
 
     private static RidgelineClient connect(LocalCluster cluster) {

@@ -1,5 +1,6 @@
 package io.ridgeline.it.process;
 
+import io.ridgeline.storage.file.disk.ZstdFrames;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -7,10 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Searches and damages the log files of a node.
 public final class SegmentFiles {
+    private static final String PACKED_MAGIC = "RLP1";
+
     private SegmentFiles() {}
 
     /// Flips a bit of an ASCII text in place, so that the node may keep running.
@@ -40,12 +44,37 @@ public final class SegmentFiles {
             for (Path segment : list(bucket, "segment-")) {
                 count +=
                         Pattern.compile(text, Pattern.LITERAL)
-                                .matcher(Files.readString(segment, StandardCharsets.ISO_8859_1))
+                                .matcher(content(segment))
                                 .results()
                                 .count();
             }
         }
         return count;
+    }
+
+    /// {@return the number of packed segments}
+    public static long countPacked(Path data) throws IOException {
+        long count = 0;
+        for (Path bucket : list(data.resolve("storage-file"), "bucket-")) {
+            for (Path segment : list(bucket, "segment-")) {
+                count += text(Files.readAllBytes(segment)).startsWith(PACKED_MAGIC) ? 1 : 0;
+            }
+        }
+        return count;
+    }
+
+    private static String content(Path segment) throws IOException {
+        byte[] bytes = Files.readAllBytes(segment);
+        String stored = text(bytes);
+        return stored.startsWith(PACKED_MAGIC)
+                ? ZstdFrames.in(bytes).values().stream()
+                        .map(SegmentFiles::text)
+                        .collect(Collectors.joining())
+                : stored;
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
     private static List<Path> list(Path folder, String prefix) throws IOException {

@@ -101,6 +101,10 @@ public final class ShardLoop implements Ports {
     private long diskUsedAt;
     private long lagCheckedAt = System.nanoTime();
     private long bytesInUse;
+
+    /// The highest version that a log of the bucket has had.
+    private int logVersion;
+
     private @Nullable Throwable inlineFailure;
     private volatile @Nullable Throwable failure;
 
@@ -605,6 +609,11 @@ public final class ShardLoop implements Ports {
     @Override
     public void published(PartitionId id, PartitionView state) {
         partitions.onPublished(id, state);
+        if (state.logVersion() > logVersion) {
+            logVersion = state.logVersion();
+            bucket.allowFormatsOf(logVersion);
+            maintenanceDue = !storageFailed;
+        }
     }
 
     @Override

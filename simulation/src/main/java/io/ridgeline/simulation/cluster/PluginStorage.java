@@ -1,5 +1,6 @@
 package io.ridgeline.simulation.cluster;
 
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.simulation.checker.Checker;
 import io.ridgeline.simulation.checker.DurableState;
 import io.ridgeline.simulation.disk.ObservedBucket;
@@ -12,12 +13,14 @@ import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.storage.file.FileStorage;
 import io.ridgeline.storage.file.StorageOptions;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The real storage plugin on a simulated disk.
 final class PluginStorage implements NodeStorage {
-    private static final StorageOptions OPTIONS = new StorageOptions(64 << 10, 4 << 10, 4, 16);
+    private static final StorageOptions OPTIONS =
+            new StorageOptions(64 << 10, 4 << 10, 4, 16, Duration.ofMillis(500));
 
     private final int node;
     private final NodeId id;
@@ -55,6 +58,7 @@ final class PluginStorage implements NodeStorage {
         FileStorage opened = FileStorage.open(disk, OPTIONS, id, random::uuid);
         storage = opened;
         ObservedBucket observed = new ObservedBucket(node, opened.bucket(0), checker, synced);
+        observed.allowFormatsOf(Protocol.SAFE_DELETION);
         bucket = observed;
         blankReplicas = 0;
         for (PartitionId partition : observed.partitions()) {

@@ -132,6 +132,11 @@ public final class ObservedBucket implements LogBucket, PrefixHashes {
     }
 
     @Override
+    public void allowFormatsOf(int logVersion) {
+        bucket.allowFormatsOf(logVersion);
+    }
+
+    @Override
     public boolean maintain() {
         return bucket.maintain();
     }

@@ -43,6 +43,11 @@ public interface LogBucket extends AutoCloseable {
         return false;
     }
 
+    /// Tells the storage that a log of this bucket has a version, so that an upgrade is finished:
+    /// releases without that version will not run on this data again, and need not be able to read
+    /// it. The server calls this after each start, and whenever the highest version rises.
+    default void allowFormatsOf(int logVersion) {}
+
     /// {@return whether the storage is reached through a network}
     ///
     /// Calls may then block for long, so the server makes them only in threads that may wait, and

@@ -40,7 +40,10 @@ public final class Storages implements AutoCloseable {
                     .forEach(number ->
                             cluster.launcher(number)
                                     .with("ridgeline.storage.file.segment-size", "64K")
-                                    .with("ridgeline.storage.file.index-events", "50"));
+                                    .with("ridgeline.storage.file.index-events", "50")
+                                    // A damaged block would cost more events than the model
+                                    // expects.
+                                    .with("ridgeline.storage.file.pack-after", "off"));
             return;
         }
         TestDatabase server = TestDatabase.start(folder.resolve("postgres"), Map.of());

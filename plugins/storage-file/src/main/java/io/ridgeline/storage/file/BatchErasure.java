@@ -1,7 +1,5 @@
 package io.ridgeline.storage.file;
 
-import io.ridgeline.storage.file.disk.ChecksummedFile;
-import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.manifest.BucketFolder;
 import io.ridgeline.storage.file.manifest.Manifest;
@@ -13,57 +11,40 @@ import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Sanitizes one segment. It reads the segment once to learn whether anything must be destroyed,
-/// and if so, again to write the copy that replaces it. Not thread-safe.
-final class SegmentErasure implements AutoCloseable {
+/// Sanitizes a segment that is not packed. It reads the segment once to learn whether anything must
+/// be destroyed, and if so, again to write the copy that replaces it.
+final class BatchErasure implements SegmentErasure {
     private static final int STEP_BYTES = 1 << 20;
 
-    /// The result of a step.
-    enum Status {
-        WORKING,
-        /// The segment must be rewritten, but is still being written.
-        OPEN,
-        DONE
-    }
-
     private final BucketFolder folder;
-    private final Disk disk;
+
     private final SegmentFileCache segments;
     private final Manifest.Segment segment;
     private final ErasureRequest request;
     private final ErasurePolicy policy;
     private final DiskReserve reserve;
     private final LongSupplier syncedEnd;
-    private final String copyPath;
+
     private final DiskFile original;
 
     /// Whether the current pass reads the whole segment.
     private boolean isWhole;
 
     private SegmentSanitizer sanitizer;
-    private @Nullable DiskFile copy;
+    private @Nullable SegmentCopy copy;
     private CompactedFile.@Nullable Writer writer;
 
-    /// @param syncedEnd the location before which all batches are synced
-    SegmentErasure(
-            BucketFolder folder,
-            SegmentFileCache segments,
-            Manifest.Segment segment,
-            ErasureRequest request,
-            ErasurePolicy policy,
-            DiskReserve reserve,
-            LongSupplier syncedEnd)
+    BatchErasure(ErasureJob.Parts parts, Manifest.Segment segment, ErasureRequest request)
             throws IOException {
-        this.reserve = reserve;
-        this.folder = folder;
-        this.disk = folder.disk();
-        this.segments = segments;
+        this.reserve = parts.reserve();
+        this.folder = parts.folder();
+        this.segments = parts.segments();
         this.segment = segment;
         this.request = request;
-        this.policy = policy;
-        this.syncedEnd = syncedEnd;
-        this.copyPath = folder.path(SegmentCompactor.COPY);
-        this.original = CompactedFile.open(disk, segment.path(folder.path()), segment.salt());
+        this.policy = new ErasurePolicy(request, parts.index(), parts.entries(), segment.number());
+        this.syncedEnd = parts.syncedEnd();
+        this.original =
+                CompactedFile.open(folder.disk(), segment.path(folder.path()), segment.salt());
         try {
             this.sanitizer = beginPass();
         } catch (IOException e) {
@@ -84,16 +65,18 @@ final class SegmentErasure implements AutoCloseable {
                 policy);
     }
 
-    long number() {
+    @Override
+    public long number() {
         return segment.number();
     }
 
-    /// {@return whether the segment is settled, once the work is done}
-    boolean isSettled() {
+    @Override
+    public boolean isSettled() {
         return isWhole && policy.isSettled();
     }
 
-    Status step() throws IOException {
+    @Override
+    public Status step() throws IOException {
         for (int bytes = 0; bytes < STEP_BYTES && sanitizer.hasNext(); ) {
             ByteBuffer piece = sanitizer.next();
             bytes += piece.remaining();
@@ -103,41 +86,35 @@ final class SegmentErasure implements AutoCloseable {
         }
         if (sanitizer.hasNext()) {
             if (copy != null) {
-                copy.sync();
+                copy.file().sync();
             }
             return Status.WORKING;
-        } else if (writer != null) {
+        } else if (copy != null && writer != null) {
             writer.finish();
-            replace();
+            replace(copy);
             return Status.DONE;
         } else if (!sanitizer.isChanged()) {
             return Status.DONE;
         }
-        reserve.makeRoom(sanitizer.keptBytes(), copyPath);
+        reserve.makeRoom(sanitizer.keptBytes(), folder.path(SegmentCopy.NAME));
         if (Location.segment(syncedEnd.getAsLong()) == segment.number()) {
             return Status.OPEN;
         }
-        disk.delete(copyPath);
-        copy = disk.open(copyPath, true);
-        writer = new CompactedFile.Writer(copy, (int) original.size(), segment.salt());
+        copy = new SegmentCopy(folder, segments);
+        writer = new CompactedFile.Writer(copy.file(), (int) original.size(), segment.salt());
         sanitizer = beginPass();
         return Status.WORKING;
     }
 
-    private void replace() throws IOException {
-        FileStorage.raiseFormat(
-                disk,
+    private void replace(SegmentCopy finished) throws IOException {
+        // No recovery may take the truncations and repairs that the copy relies on for a torn
+        // write.
+        folder.raiseProvenEnd(syncedEnd.getAsLong());
+        finished.replace(
+                segment,
                 request.erasingLogs().isEmpty()
                         ? FileStorage.COMPACTED_FORMAT_VERSION
                         : FileStorage.ERASED_FORMAT_VERSION);
-        // No recovery may take the truncations and repairs that the copy relies on for a torn
-        // write.
-        long provenEnd = syncedEnd.getAsLong();
-        if (folder.manifest().provenEnd() < provenEnd) {
-            folder.update(manifest -> manifest.withProvenEnd(provenEnd));
-        }
-        segments.replace(segment, copyPath);
-        disk.syncFolder(folder.path());
     }
 
     @Override
@@ -145,7 +122,6 @@ final class SegmentErasure implements AutoCloseable {
         original.close();
         if (copy != null) {
             copy.close();
-            ChecksummedFile.deleteIfPossible(disk, copyPath);
         }
     }
 }

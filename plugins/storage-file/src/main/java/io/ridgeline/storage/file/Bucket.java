@@ -126,7 +126,9 @@ final class Bucket implements LogBucket {
         this.trimmedSpace = new TrimmedSpace(folder);
         this.segmentCompactor =
                 new SegmentCompactor(
-                        folder, segments, trimmedSpace, reserve, () -> Location.segment(syncedEnd));
+                        new SegmentRewrite.Parts(
+                                folder, segments, trimmedSpace, reserve, () -> syncedEnd),
+                        options.packAfter());
         // Fair, so that the owner waits for one step at most.
         Lock indexLock = new ReentrantLock(true);
         this.erasureProgress = new ErasureProgress(folder);
@@ -314,6 +316,13 @@ final class Bucket implements LogBucket {
         logs.remove(partition);
         index.remove(partition);
         logDropped();
+    }
+
+    @Override
+    public void allowFormatsOf(int logVersion) {
+        if (logVersion >= FileStorage.PACKED_LOG_VERSION) {
+            segmentCompactor.allowPacking();
+        }
     }
 
     @Override

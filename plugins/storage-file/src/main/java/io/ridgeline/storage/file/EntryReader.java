@@ -6,6 +6,7 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.storage.file.index.EntryLocations;
 import io.ridgeline.storage.file.index.EntryRef;
 import io.ridgeline.storage.file.manifest.EntryLocation;
+import io.ridgeline.storage.file.packed.PackedRecord;
 import io.ridgeline.storage.file.segment.Location;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -80,7 +81,7 @@ final class EntryReader {
                 continue;
             }
             int end = groupEnd(locations, next);
-            int read = readGroup(partition, locations, next, end, found);
+            int read = readGroup(partition, logId, locations, next, end, found);
             if (read < end - next) {
                 @Nullable Entry repaired =
                         readRepaired(partition, logId, locations.index(next + read));
@@ -133,9 +134,11 @@ final class EntryReader {
         return end;
     }
 
-    /// {@return the number of entries before the first one that is damaged}
+    /// {@return the number of entries before the first one that is damaged} In a packed segment, it
+    /// continues after the group.
     private int readGroup(
             PartitionId partition,
+            int logId,
             EntryLocations locations,
             int start,
             int end,
@@ -151,10 +154,14 @@ final class EntryReader {
         }
         ByteBuffer bytes = ByteBuffer.allocate((int) (high - low));
         try {
-            segments.read(bytes, low);
+            if (segments.read(bytes, low) == SegmentFileCache.PACKED) {
+                return readPacked(partition, logId, locations, start, found);
+            }
         } catch (IOException e) {
             // The first entry may still be readable by itself.
-            return end - start > 1 ? readGroup(partition, locations, start, start + 1, found) : 0;
+            return end - start > 1
+                    ? readGroup(partition, logId, locations, start, start + 1, found)
+                    : 0;
         }
         bytes.flip();
         for (int i = start; i < end; i++) {
@@ -169,13 +176,72 @@ final class EntryReader {
         return end - start;
     }
 
+    /// Reads entries for as long as they are intact, and in the same packed segment.
+    ///
+    /// @return their number
+    private int readPacked(
+            PartitionId partition,
+            int logId,
+            EntryLocations locations,
+            int start,
+            List<Entry> found) {
+        long segment = Location.segment(locations.location(start));
+        boolean isScan = SegmentFileCache.isScan(locations);
+        List<PackedRecord> block = List.of();
+        int next = start;
+        for (;
+                next < locations.count()
+                        && locations.entry(next) == null
+                        && Location.segment(locations.location(next)) == segment;
+                next++) {
+            long location = locations.location(next);
+            ByteBuffer bytes = copyFrom(block, location);
+            if (bytes == null) {
+                block = readBlock(logId, location, isScan);
+                bytes = copyFrom(block, location);
+            }
+            Entry entry =
+                    bytes == null
+                            ? null
+                            : decodeShortened(
+                                    partition,
+                                    bytes,
+                                    locations.length(next),
+                                    locations.index(next));
+            if (entry == null) {
+                break;
+            }
+            found.add(entry);
+        }
+        return next - start;
+    }
+
+    private List<PackedRecord> readBlock(int logId, long location, boolean isScan) {
+        try {
+            return segments.readBlock(logId, location, isScan);
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
+    /// {@return the bytes of an entry, which do not keep the rest of its block in memory}
+    private static @Nullable ByteBuffer copyFrom(List<PackedRecord> block, long location) {
+        for (PackedRecord record : block) {
+            if (record.offset() == Location.offset(location)) {
+                int length = record.bytes().limit();
+                return ByteBuffer.allocate(length).put(0, record.bytes(), 0, length);
+            }
+        }
+        return null;
+    }
+
     /// Reads a single entry.
     ///
     /// @param partition the partition of the entry; null if it is unknown
     /// @return the entry, or null if it is damaged
     @Nullable Entry read(
             @Nullable PartitionId partition, int logId, long index, long location, int length) {
-        @Nullable Entry entry = readAt(partition, index, location, length);
+        @Nullable Entry entry = readAt(partition, logId, index, location, length);
         return entry == null ? readRepaired(partition, logId, index) : entry;
     }
 
@@ -186,14 +252,19 @@ final class EntryReader {
             return entry;
         }
         @Nullable EntryLocation repair = repairs.get(entryRef);
-        return repair == null ? null : readAt(partition, index, repair.location(), repair.length());
+        return repair == null
+                ? null
+                : readAt(partition, logId, index, repair.location(), repair.length());
     }
 
     private @Nullable Entry readAt(
-            @Nullable PartitionId partition, long index, long location, int length) {
+            @Nullable PartitionId partition, int logId, long index, long location, int length) {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         try {
-            segments.read(bytes, location);
+            if (segments.read(bytes, location) == SegmentFileCache.PACKED) {
+                ByteBuffer packed = copyFrom(readBlock(logId, location, false), location);
+                return packed == null ? null : decodeShortened(partition, packed, length, index);
+            }
         } catch (IOException e) {
             return null;
         }
@@ -203,11 +274,17 @@ final class EntryReader {
     /// Decodes an entry in a buffer, whose position it changes.
     private static @Nullable Entry decode(
             @Nullable PartitionId partition, ByteBuffer bytes, int offset, int length, long index) {
-        if (offset + length > bytes.limit()) {
-            return null;
-        }
+        return offset + length > bytes.limit()
+                ? null
+                : decodeShortened(partition, bytes.position(offset), length, index);
+    }
+
+    /// Decodes the entry at the position of a buffer, which may end before the entry's original
+    /// length.
+    private static @Nullable Entry decodeShortened(
+            @Nullable PartitionId partition, ByteBuffer bytes, int length, long index) {
         try {
-            Entry entry = Entry.decode(bytes.position(offset));
+            Entry entry = Entry.decode(bytes);
             if (entry.index() != index
                     || (partition != null && !entry.partition().equals(partition))) {
                 return null;

@@ -16,6 +16,8 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -123,7 +125,7 @@ final class ErasureJob implements AutoCloseable {
             if (number <= request.lastSegment()
                     && (needsAll
                             || !request.done().isSettled(number)
-                            || targets.stream().anyMatch(log -> log.segments().contains(number)))) {
+                            || targets.stream().anyMatch(log -> !log.keysIn(number).isEmpty()))) {
                 segments.add(each);
             }
         }
@@ -136,22 +138,23 @@ final class ErasureJob implements AutoCloseable {
         } else if (segments.isEmpty()) {
             stage = Stage.INDEX;
         } else if (disk.exists(segments.getFirst().path(folder.path()))) {
-            Manifest.Segment next = segments.removeFirst();
-            ErasurePolicy policy =
-                    new ErasurePolicy(request, parts.index, parts.entries, next.number());
-            segment =
-                    new SegmentErasure(
-                            folder,
-                            parts.segments,
-                            next,
-                            request,
-                            policy,
-                            parts.reserve,
-                            parts.syncedEnd);
+            segment = beginSegment(segments.removeFirst());
         } else {
             // The operator may put the file back.
             saveChecked(segments.removeFirst().number(), false);
         }
+    }
+
+    private SegmentErasure beginSegment(Manifest.Segment next) throws IOException {
+        NavigableSet<Long> keys = null;
+        if (request.done().isSettled(next.number()) && !request.hasDroppedLogs()) {
+            keys = new TreeSet<>();
+            for (ErasureTargets log : targets) {
+                keys.addAll(log.keysIn(next.number()));
+            }
+        }
+        BlockErasure packed = BlockErasure.begin(parts, next, request, keys);
+        return packed == null ? new BatchErasure(parts, next, request) : packed;
     }
 
     private void continueSegment(SegmentErasure current) throws IOException {
@@ -219,7 +222,7 @@ final class ErasureJob implements AutoCloseable {
     }
 
     private void finish() throws IOException {
-        disk.delete(folder.path(SegmentCompactor.COPY));
+        disk.delete(folder.path(SegmentCopy.NAME));
         disk.syncFolder(folder.path());
         Map<Integer, ErasureProgress.Erased> erased = new HashMap<>();
         for (ErasureRequest.LogView log : request.erasingLogs()) {

@@ -2,11 +2,13 @@ package io.ridgeline.storage.file;
 
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.StorageException;
+import io.ridgeline.storage.file.packed.BlockAddress;
 import io.ridgeline.storage.file.segment.Location;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +29,7 @@ final class ErasureTargets {
     private long locksIndex;
 
     private final LongStream.Builder indexes = LongStream.builder();
-    private final Set<Long> segments = new HashSet<>();
+    private final Map<Long, List<Long>> keysBySegment = new HashMap<>();
     private long lastIndex;
 
     ErasureTargets(ErasureRequest.LogView log, ErasureProgress.Erased done) {
@@ -41,9 +43,10 @@ final class ErasureTargets {
         return log;
     }
 
-    /// {@return the segments with content to destroy}
-    Set<Long> segments() {
-        return segments;
+    /// {@return the [keys][BlockAddress#key(int, int)] of a segment's entries with content to
+    /// destroy}
+    List<Long> keysIn(long segment) {
+        return keysBySegment.getOrDefault(segment, List.of());
     }
 
     /// {@return the indexes of the entries with erased events; only one call is allowed}
@@ -93,7 +96,11 @@ final class ErasureTargets {
         List<Long> locations = reader.locationsOf(index);
         // A repaired entry has two copies, and a crash may have left one of them unerased.
         if (locations.size() > 1 || log.erased().replacement(entry).isPresent()) {
-            locations.forEach(location -> segments.add(Location.segment(location)));
+            for (long location : locations) {
+                keysBySegment
+                        .computeIfAbsent(Location.segment(location), _ -> new ArrayList<>())
+                        .add(BlockAddress.key(log.logId(), Location.offset(location)));
+            }
         }
         lastIndex = Math.max(lastIndex, index);
         return entry;

@@ -51,6 +51,12 @@ public final class FileStorage implements EventStorage {
     /// The version from the first erasure or erased entry on.
     static final int ERASED_FORMAT_VERSION = 6;
 
+    /// The version from the first packed segment on.
+    static final int PACKED_FORMAT_VERSION = 7;
+
+    /// The lowest log version that only releases with packed segments have.
+    static final int PACKED_LOG_VERSION = 7;
+
     private static final int VALUE_BYTES_MAX = 1 << 20;
     private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,64}");
 
@@ -164,11 +170,11 @@ public final class FileStorage implements EventStorage {
             }
             return;
         }
-        if (format.getInt(0) < FORMAT_VERSION || format.getInt(0) > ERASED_FORMAT_VERSION) {
+        if (format.getInt(0) < FORMAT_VERSION || format.getInt(0) > PACKED_FORMAT_VERSION) {
             throw new StorageException(
                     Kind.UNKNOWN_VERSION,
                     "the data has format version %d, but this version of Ridgeline reads only %d to %d"
-                            .formatted(format.getInt(0), FORMAT_VERSION, ERASED_FORMAT_VERSION));
+                            .formatted(format.getInt(0), FORMAT_VERSION, PACKED_FORMAT_VERSION));
         }
     }
 

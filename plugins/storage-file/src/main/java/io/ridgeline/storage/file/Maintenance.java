@@ -100,7 +100,13 @@ final class Maintenance implements AutoCloseable {
     private void run() {
         while (!closed) {
             boolean hasMore = !isPaused() && work();
-            if (!hasMore && !closed) {
+            if (hasMore || closed) {
+                continue;
+            }
+            if (segmentCompactor.waitsForTime()) {
+                // Segments also grow old while nothing is written, and nobody wakes this thread.
+                LockSupport.parkNanos(this, segmentCompactor.searchInterval().toNanos());
+            } else {
                 LockSupport.park(this);
             }
         }

@@ -6,6 +6,8 @@ import io.ridgeline.storage.file.disk.Mapping;
 import io.ridgeline.storage.file.disk.PageLoader;
 import io.ridgeline.storage.file.index.EntryLocations;
 import io.ridgeline.storage.file.manifest.Manifest;
+import io.ridgeline.storage.file.packed.PackedFile;
+import io.ridgeline.storage.file.packed.PackedRecord;
 import io.ridgeline.storage.file.segment.CompactedFile;
 import io.ridgeline.storage.file.segment.Location;
 import java.io.IOException;
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /// entries of one partition are scattered, and a system call for each of them would cost more than
 /// all other work (decision 12).
 final class SegmentFileCache implements AutoCloseable {
+    /// The result of [#read] for a packed segment, which has to be read by [#readBlock].
+    static final int PACKED = -1;
+
     private static final int FILES_MAX = 256;
 
     /// A result with this many entries, at this mean distance or less, is a part of a scan. The
@@ -38,11 +43,31 @@ final class SegmentFileCache implements AutoCloseable {
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
+    private record Block(int logId, List<PackedRecord> records) {
+        boolean covers(int wantedLogId, int offset) {
+            return logId == wantedLogId
+                    && records.getFirst().offset() <= offset
+                    && offset <= records.getLast().offset();
+        }
+    }
+
+    @FunctionalInterface
+    private interface FileRead<T> {
+        T from(OpenFile file) throws IOException;
+    }
+
     private static final class OpenFile {
         final DiskFile file;
 
         /// Null unless the segment is compacted.
         final @Nullable CompactedFile compacted;
+
+        /// Null unless the segment is packed.
+        final @Nullable PackedFile packed;
+
+        /// The small block that was read last. Callers that go through a log entry by entry need it
+        /// again.
+        volatile @Nullable Block lastBlock;
 
         final Mapping mapping = new Mapping();
         volatile @Nullable MemorySegment mapped;
@@ -51,7 +76,8 @@ final class SegmentFileCache implements AutoCloseable {
         boolean isReplaced;
         int users;
 
-        OpenFile(DiskFile file) {
+        OpenFile(DiskFile file, long salt) {
+            this.packed = PackedFile.open(file::read, salt);
             this.compacted = file instanceof CompactedFile view ? view : null;
             this.file = compacted == null ? file : compacted.stored();
         }
@@ -68,18 +94,44 @@ final class SegmentFileCache implements AutoCloseable {
         }
 
         boolean hasMapped(long offset, int length) {
-            return compacted == null && mapped != null && offset + length <= mapped.byteSize();
+            return compacted == null
+                    && packed == null
+                    && mapped != null
+                    && offset + length <= mapped.byteSize();
         }
 
         int read(ByteBuffer to, int offset) throws IOException {
+            if (packed != null) {
+                return PACKED;
+            }
             return compacted == null
                     ? readStored(to, offset)
                     : compacted.read(this::readStored, to, offset);
         }
 
+        List<PackedRecord> readBlock(int logId, int offset, boolean isScan) throws IOException {
+            Block last = lastBlock;
+            if (last != null && last.covers(logId, offset)) {
+                return last.records;
+            }
+            List<PackedRecord> records =
+                    packed == null
+                            ? List.of()
+                            : packed.through((to, at) -> readStored(to, at, isScan))
+                                    .blockWith(logId, offset);
+            // A large entry has a block for itself.
+            lastBlock = records.size() > 1 ? new Block(logId, records) : null;
+            return records;
+        }
+
         private int readStored(ByteBuffer to, long offset) throws IOException {
+            return readStored(to, offset, false);
+        }
+
+        private int readStored(ByteBuffer to, long offset, boolean isScan) throws IOException {
             MemorySegment source = mapped;
-            if (source == null) {
+            // An erasure adds blocks to a packed file.
+            if (source == null || (packed != null && offset + to.remaining() > source.byteSize())) {
                 return file.read(to, offset);
             }
             int count = Math.clamp(source.byteSize() - offset, 0, to.remaining());
@@ -87,7 +139,9 @@ final class SegmentFileCache implements AutoCloseable {
                 return 0;
             }
             Mapping.access(() -> {
-                pages.load(offset, count);
+                if (!isScan) {
+                    pages.load(offset, count);
+                }
                 return MemorySegment.ofBuffer(to).copyFrom(source.asSlice(offset, count));
             });
             to.position(to.position() + count);
@@ -124,28 +178,40 @@ final class SegmentFileCache implements AutoCloseable {
 
     /// Reads from a segment until the buffer is full or the segment ends.
     ///
-    /// @return the number of bytes read
+    /// @return the number of bytes read, or [#PACKED]
     int read(ByteBuffer to, long location) throws IOException {
         int start = to.position();
+        return read(location, file -> file.read(to.position(start), Location.offset(location)));
+    }
+
+    /// {@return the entries of the block that should have an entry; none if it is damaged} Several
+    /// callers may get the same buffers.
+    ///
+    /// @param isScan whether the kernel should read ahead
+    List<PackedRecord> readBlock(int logId, long location, boolean isScan) throws IOException {
+        return read(location, file -> file.readBlock(logId, Location.offset(location), isScan));
+    }
+
+    private <T> T read(long location, FileRead<T> read) throws IOException {
         while (true) {
             OpenFile file = acquire(Location.segment(location));
-            int count;
+            T result;
             boolean isReplaced;
             try {
-                count = file.read(to.position(start), Location.offset(location));
+                result = read.from(file);
             } finally {
                 isReplaced = release(file);
             }
-            // After an interrupt, a file is opened again by its name, which may be the new file by
-            // now.
+            // An erasure may have overwritten the block. And after an interrupt, a file is opened
+            // again by its name, which may be the new file by now.
             if (!isReplaced) {
-                return count;
+                return result;
             }
         }
     }
 
-    /// Copies the first entries of a result, as far as they are in mapped segments that are not
-    /// compacted.
+    /// Copies the first entries of a result, as far as they are in mapped segments that are neither
+    /// compacted nor packed.
     ///
     /// @return their unchecked bytes, one after the other; empty if a page cannot be read
     ByteBuffer copyMapped(EntryLocations locations, int bytesMax) {
@@ -213,7 +279,7 @@ final class SegmentFileCache implements AutoCloseable {
     }
 
     /// {@return whether the kernel should read ahead for a result}
-    private static boolean isScan(EntryLocations locations) {
+    static boolean isScan(EntryLocations locations) {
         if (locations.count() < SCAN_ENTRIES_MIN) {
             return false;
         }
@@ -230,11 +296,16 @@ final class SegmentFileCache implements AutoCloseable {
         }
     }
 
-    /// Renames a compacted copy of a segment to the segment's name. The old file is closed, and its
-    /// space freed, when its last read ends.
+    /// Renames a copy of a segment to the segment's name. The old file is closed, and its space
+    /// freed, when its last read ends.
     synchronized void replace(Manifest.Segment segment, String copy) throws IOException {
         disk.rename(copy, segment.path(folder));
-        @Nullable OpenFile old = files.remove(segment.number());
+        reopen(segment.number());
+    }
+
+    /// Has all reads of a segment use its file as it is now, also those that are running.
+    synchronized void reopen(long number) {
+        @Nullable OpenFile old = files.remove(number);
         if (old != null) {
             old.isReplaced = true;
             if (old.users == 0) {
@@ -267,7 +338,9 @@ final class SegmentFileCache implements AutoCloseable {
             throw new IOException("no segment " + number);
         }
         OpenFile file =
-                new OpenFile(CompactedFile.open(disk, segment.path(folder), segment.salt()));
+                new OpenFile(
+                        CompactedFile.open(disk, segment.path(folder), segment.salt()),
+                        segment.salt());
         closeUnused();
         files.put(number, file);
         return file;

@@ -4,6 +4,7 @@ import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.manifest.BucketFolder;
 import io.ridgeline.storage.file.manifest.Manifest;
+import io.ridgeline.storage.file.packed.PackedFile;
 import io.ridgeline.storage.file.segment.CompactedFile;
 import io.ridgeline.storage.file.segment.Location;
 import io.ridgeline.storage.file.segment.LogScan;
@@ -66,13 +67,15 @@ final class TailRewriter {
                 : Math.max(end.segment(), Location.segment(last.location()));
     }
 
-    /// {@return false if the log ends in a compacted segment, because all later ones are lost}
+    /// {@return false if the log ends in a compacted or packed segment, because all later ones are
+    /// lost}
     boolean canContinueInPlace() throws IOException {
         for (Manifest.Segment segment : folder.manifest().segments()) {
             if (segment.number() == lastSegment()) {
                 try (DiskFile file =
                         CompactedFile.open(disk, segment.path(folder.path()), segment.salt())) {
-                    return !(file instanceof CompactedFile);
+                    return !(file instanceof CompactedFile)
+                            && PackedFile.open(file::read, segment.salt()) == null;
                 }
             }
         }

@@ -15,7 +15,6 @@ import io.ridgeline.storage.file.segment.Records;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -132,9 +131,9 @@ final class TrimmedSpace {
         return !logs.isEmpty();
     }
 
-    /// {@return the estimates, by segment}
-    Map<Long, Long> estimates() {
-        return Collections.unmodifiableMap(bytesBySegment);
+    /// {@return the estimate for a segment}
+    long estimate(long segment) {
+        return bytesBySegment.getOrDefault(segment, 0L);
     }
 
     /// Replaces the estimate of a segment by a measurement.
@@ -235,7 +234,7 @@ final class TrimmedSpace {
                 int place = transaction.streams().indexOf(stream);
                 add(
                         reader.segmentOf(entry.index()),
-                        estimate(transaction, place, version, versionEnd));
+                        purgeableBytes(transaction, place, version, versionEnd));
                 version = transaction.nextVersion(place);
                 bytes += entry.lengthBytes();
             }
@@ -261,7 +260,7 @@ final class TrimmedSpace {
     }
 
     /// {@return the bytes that a purge of some versions of a stream would free}
-    private static long estimate(
+    private static long purgeableBytes(
             Transaction transaction, int streamPlace, long firstVersion, long versionEnd) {
         long bytes = 0;
         Events events = transaction.events();

@@ -22,9 +22,10 @@
 /// | read | `FileLogReader`, `EntryReader`, `SegmentFileCache`; the index in its own package |
 /// | start | `Recovery`, `LostStateDetector`, `TailRewriter`, `PlaceholderWriter` |
 /// | work in the background | `Maintenance`, `SegmentPreallocator`, `IndexCompactor` |
-/// | free the space of dropped logs | `SegmentCompactor`, `EntryEraser`, `CompactedFile` |
+/// | pack old segments | `SegmentCompactor`, `SegmentPacking`; the format in its own package |
+/// | free the space of dropped logs | the same, or `SegmentCompaction` with `EntryEraser` |
 /// | free the space of trimmed events | the same, `TrimmedSpace`, `EntryPurger` |
-/// | destroy erased content | `BucketEraser`, `ErasureJob`, `SegmentSanitizer`, `IndexEraser` |
+/// | destroy erased content | `BucketEraser`, `ErasureJob`, `SegmentErasure`, `IndexEraser` |
 /// | verify offline | `StorageVerifier`, `LogVerifier`, `SortedRunVerifier` |
 @NullMarked
 package io.ridgeline.storage.file;

@@ -123,6 +123,51 @@ class CrashProperties {
                 });
     }
 
+    @ParameterizedTest
+    @EnumSource(Fault.class)
+    void syncedRecordsSurviveAFaultWhileSegmentsArePacked(Fault fault) {
+        Seeds.forEach(
+                3,
+                seed -> {
+                    Workload workload = new Workload(seed).withTrims().withPacking();
+                    assertThat(workload.run(400)).isTrue();
+                    assertThat(workload.packedSegments()).isPositive();
+                    failRepeatedly(seed, fault, workload);
+                    workload.requestIndexRebuild();
+                    workload.restartAndCheck(false);
+                });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Fault.class)
+    void segmentsArePackedDespiteAFaultAtEachDiskOperation(Fault fault) {
+        boolean hasFailed = true;
+        for (int operation = 0; hasFailed; operation++) {
+            Workload workload = new Workload(7).withLargeEvents();
+            workload.run(100);
+            workload.settle();
+            long faultAt = workload.disk.operations() + operation;
+            workload.disk.failAt(faultAt, fault);
+            try {
+                workload.withPacking().settle();
+            } catch (SimulatedDisk.ProcessEnded e) {
+                // The next process continues.
+            }
+            hasFailed = workload.disk.operations() > faultAt;
+            workload.restartAndCheck(false);
+            workload.settle();
+            assertThat(workload.packedSegments())
+                    .as("fault at operation %d", operation)
+                    .isPositive();
+            workload.restartAndCheck(false);
+        }
+    }
+
+    @Test
+    void damageIsFoundWhileSegmentsArePacked() {
+        Seeds.forEach(3, seed -> damageRepeatedly(new Workload(seed).withTrims().withPacking()));
+    }
+
     @Test
     void damageIsFoundWhileStreamsAreTrimmed() {
         Seeds.forEach(3, seed -> damageRepeatedly(new Workload(seed).withTrims()));

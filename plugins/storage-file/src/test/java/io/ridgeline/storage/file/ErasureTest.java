@@ -18,10 +18,12 @@ import io.ridgeline.spi.tck.TestEntries;
 import io.ridgeline.storage.file.disk.ChecksummedFile;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
 import io.ridgeline.storage.file.disk.SimulatedDisk.Fault;
+import io.ridgeline.storage.file.disk.ZstdFrames;
 import io.ridgeline.storage.file.index.StoredPostings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -31,10 +33,13 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ErasureTest {
     private static final String SECRET = "Erika-Mustermann";
@@ -52,20 +57,32 @@ class ErasureTest {
         final List<Long> secrets = new ArrayList<>();
         ErasedEntries erased = ErasedEntries.NONE;
         long epoch = 1;
+        boolean packs;
         LogBucket bucket = open();
 
         private LogBucket open() {
             disk.restart();
             return FileStorage.open(
                             disk,
-                            new StorageOptions(64 << 10, 0, 3, 100),
+                            new StorageOptions(64 << 10, 0, 3, 100, Duration.ZERO),
                             new NodeId("a"),
                             () -> new UUID(random.nextLong(), random.nextLong()))
                     .bucket(0);
         }
 
+        /// Packs all full segments, now and from now on.
+        void pack() {
+            packs = true;
+            bucket.allowFormatsOf(FileStorage.PACKED_LOG_VERSION);
+            finish();
+            assertThat(text(segments().getFirst())).startsWith("RLP1");
+        }
+
         void restart() {
             bucket = open();
+            if (packs) {
+                bucket.allowFormatsOf(FileStorage.PACKED_LOG_VERSION);
+            }
             written.forEach((partition, entries) ->
                     bucket.open(partition).confirm(entries.getLast().position()));
             log().erase(erased);
@@ -106,6 +123,16 @@ class ErasureTest {
                     settle();
                 }
             }
+        }
+
+        /// Ends the segment with few entries, which is quicker.
+        void fillSegment() {
+            for (int i = 0; i < 12; i++) {
+                append(next(i % 2 == 0 ? P : OTHER, "x".repeat(2_000)));
+            }
+            settle();
+            bucket.sync();
+            ((Bucket) bucket).beginSegment();
         }
 
         /// Leaves the secret in a truncated entry.
@@ -163,7 +190,8 @@ class ErasureTest {
         }
 
         String text(String path) {
-            return new String(disk.bytes(path), StandardCharsets.ISO_8859_1);
+            return new String(
+                    ZstdFrames.withContent(disk.bytes(path)), StandardCharsets.ISO_8859_1);
         }
 
         List<String> segments() {
@@ -226,14 +254,37 @@ class ErasureTest {
     @CsvSource({"POWER_LOSS,false", "KILL,false", "ERROR,false", "POWER_LOSS,true", "FULL,true"})
     void aFaultAtAnyDiskOperationLosesNothingAndNeverFakesSuccess(
             Fault fault, boolean hasRemovedLog) throws IOException {
+        failAtEachOperation(fault, () -> withSecretsEverywhere(hasRemovedLog, false), false);
+    }
+
+    @org.junit.jupiter.api.Tag("ci")
+    @ParameterizedTest
+    @CsvSource({"POWER_LOSS,false", "ERROR,true"})
+    void theSameHoldsInPackedSegments(Fault fault, boolean hasRemovedLog) throws IOException {
+        failAtEachOperation(fault, () -> withSecretsEverywhere(hasRemovedLog, true), false);
+    }
+
+    /// After an error, the same process continues, and sees data that the disk does not have.
+    @org.junit.jupiter.api.Tag("ci")
+    @ParameterizedTest
+    @EnumSource(Fault.class)
+    void theSameHoldsInSettledPackedSegments(Fault fault) throws IOException {
+        failAtEachOperation(fault, ErasureTest::withSettledSecrets, true);
+    }
+
+    private static void failAtEachOperation(Fault fault, Supplier<Store> stores, boolean retries)
+            throws IOException {
         boolean hasFailed = true;
         for (int operation = 0; hasFailed; operation++) {
-            Store each = withSecretsEverywhere(hasRemovedLog);
+            Store each = stores.get();
             long faultAt = each.disk.operations() + operation;
             each.disk.failAt(faultAt, fault);
             boolean wasReported = false;
             try {
                 each.settle();
+                if (retries) {
+                    each.finish();
+                }
                 wasReported = each.isDone();
                 each.disk.failAt(-1, fault);
                 each.disk.cutPower();
@@ -259,14 +310,19 @@ class ErasureTest {
         }
     }
 
-    private static Store withSecretsEverywhere(boolean hasRemovedLog) {
+    private static Store withSecretsEverywhere(boolean hasRemovedLog, boolean isPacked) {
         Store store = new Store();
         if (hasRemovedLog) {
             store.bucket.open(GONE).append(store.next(GONE, SECRET));
         }
         store.appendSecret();
         store.truncateSecret();
-        store.fill(70);
+        if (isPacked) {
+            store.fillSegment();
+            store.pack();
+        } else {
+            store.fill(70);
+        }
         store.bucket.remove(GONE);
         store.append(
                 Entry.of(
@@ -277,6 +333,102 @@ class ErasureTest {
         store.appendSecret();
         store.erase();
         return store;
+    }
+
+    /// {@return a store with a new erasure of two events in a packed segment that an earlier
+    /// erasure has checked}
+    private static Store withSettledSecrets() {
+        Store store = new Store();
+        store.appendSecret();
+        store.append(store.next(P, "x".repeat(5_000)));
+        store.appendSecret();
+        List<Long> secrets = List.copyOf(store.secrets);
+        store.secrets.clear();
+        store.fillSegment();
+        store.pack();
+        store.erase();
+        store.finish();
+        assertThat(store.filesWith(StandardCharsets.UTF_8.encode(SECRET)))
+                .containsExactly(store.segments().getFirst());
+        store.secrets.addAll(secrets);
+        store.erase();
+        return store;
+    }
+
+    @Test
+    void anErasureChangesOnlyItsBlocksOfAPackedSegment() throws IOException {
+        Store packed = withSettledSecrets();
+        byte[] before = packed.disk.bytes(packed.segments().getFirst());
+        // No time passes, so the segment is not packed anew.
+        packed.settle();
+        assertThat(packed.isDone()).isTrue();
+        packed.assertNoTrace();
+        packed.assertEntries();
+        var blocks = ZstdFrames.in(before);
+        var remaining = ZstdFrames.in(packed.disk.bytes(packed.segments().getFirst()));
+        assertThat(blocks.keySet()).filteredOn(at -> !remaining.containsKey(at)).hasSize(2);
+        assertThat(remaining.tailMap(before.length)).hasSize(2);
+    }
+
+    @Test
+    void theSpaceOfManyReplacedBlocksIsFreed() throws IOException {
+        for (int i = 0; i < 40; i++) {
+            store.appendSecret();
+            store.fill(10);
+        }
+        List<Long> secrets = List.copyOf(store.secrets);
+        store.secrets.clear();
+        store.pack();
+        long before = store.disk.length(store.segments().getFirst());
+        for (long secret : secrets) {
+            store.secrets.add(secret);
+            store.erase();
+            store.finish();
+            assertThat(store.disk.length(store.segments().getFirst())).isLessThan(before * 4 / 3);
+        }
+        store.assertNoTrace();
+        store.assertEntries();
+    }
+
+    /// The damage is in the block of the secret, or in both copies of the directory.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void damagedBlocksAreDestroyedOnceTheyAreRepaired(boolean isInDirectory) throws IOException {
+        store.appendSecret();
+        store.fill(700);
+        store.pack();
+        store.erase();
+        String path = store.segments().getFirst();
+        byte[] before = store.disk.bytes(path);
+        var frames = ZstdFrames.in(before);
+        int block =
+                frames.entrySet().stream()
+                        .filter(frame ->
+                                new String(frame.getValue(), StandardCharsets.ISO_8859_1)
+                                        .contains(SECRET))
+                        .findFirst()
+                        .orElseThrow()
+                        .getKey();
+        if (isInDirectory) {
+            store.disk.flip(path, before.length - 1L, 1);
+            store.disk.flip(
+                    path,
+                    before.length - 1L - frames.lastKey() + frames.lowerKey(frames.lastKey()),
+                    1);
+        } else {
+            store.disk.flip(path, block + 30L, 1);
+        }
+        store.restart();
+        store.finish();
+        assertThat(store.isDone()).isFalse();
+        store.written.forEach(
+                (partition, entries) -> entries.forEach(store.bucket.open(partition)::repair));
+        store.finish();
+        assertThat(store.isDone()).isTrue();
+        store.assertNoTrace();
+        assertThat(store.filesWith(ByteBuffer.wrap(before, block + 40, 40))).isEmpty();
+        store.restart();
+        store.assertEntries();
     }
 
     @Test

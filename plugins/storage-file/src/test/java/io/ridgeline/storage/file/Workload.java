@@ -32,6 +32,8 @@ import io.ridgeline.storage.file.disk.SimulatedDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -88,6 +90,7 @@ final class Workload {
     private int payloadMax = 60;
     private boolean hasRemovals;
     private boolean hasTrims;
+    private boolean packs;
 
     Workload(long seed) {
         this(seed, -1, SimulatedDisk.Fault.ERROR);
@@ -108,7 +111,8 @@ final class Workload {
                         segmentBytes,
                         TINY.cacheBytes(),
                         TINY.cachedStreamsMax(),
-                        TINY.indexEvents());
+                        TINY.indexEvents(),
+                        Duration.ofSeconds(1));
         random = new SplittableRandom(seed);
         disk = new SimulatedDisk(random.split());
         disk.failAt(faultAt, fault);
@@ -132,6 +136,22 @@ final class Workload {
     Workload withTrims() {
         hasTrims = true;
         return withRemovals();
+    }
+
+    /// Packs segments after a second.
+    Workload withPacking() {
+        packs = true;
+        bucket.allowFormatsOf(FileStorage.PACKED_LOG_VERSION);
+        return this;
+    }
+
+    /// {@return the number of packed segments}
+    long packedSegments() {
+        return disk.paths().stream()
+                .filter(path ->
+                        new String(disk.bytes(path), StandardCharsets.ISO_8859_1)
+                                .startsWith("RLP1"))
+                .count();
     }
 
     /// Removes the log of a partition.
@@ -445,6 +465,9 @@ final class Workload {
             try {
                 storage = open();
                 bucket = storage.bucket(0);
+                if (packs) {
+                    withPacking();
+                }
                 isOpen = true;
             } catch (SimulatedDisk.ProcessEnded e) {
                 wasRecoveryInterrupted = true;

@@ -1,6 +1,7 @@
 package io.ridgeline.storage.file.disk;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /// The file system operations that the storage needs. Paths are relative to the folder of the
@@ -18,6 +19,11 @@ public interface Disk {
 
     /// {@return whether a file or folder exists}
     boolean exists(String path);
+
+    /// {@return the time since a file was last written; zero if the disk cannot tell}
+    default Duration age(String path) throws IOException {
+        return Duration.ZERO;
+    }
 
     /// {@return the sorted names in a folder; empty if the folder does not exist}
     List<String> list(String folder) throws IOException;

@@ -17,6 +17,8 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,6 +60,12 @@ public final class RealDisk implements Disk {
     @Override
     public boolean exists(String path) {
         return Files.exists(root.resolve(path));
+    }
+
+    @Override
+    public Duration age(String path) throws IOException {
+        return Duration.between(
+                Files.getLastModifiedTime(root.resolve(path)).toInstant(), Instant.now());
     }
 
     @Override

@@ -92,6 +92,13 @@ public final class BucketFolder {
         return manifest;
     }
 
+    /// Records that all batches before a location are durable, unless the manifest says so already.
+    public void raiseProvenEnd(long location) throws IOException {
+        if (manifest.provenEnd() < location) {
+            update(current -> current.withProvenEnd(location));
+        }
+    }
+
     /// Changes the manifest. The change is durable when this returns. After a failure the old
     /// manifest stays current, but the next start may find the new one, so the files that only the
     /// new one names must stay.

@@ -1,5 +1,6 @@
 package io.ridgeline.storage.file.segment;
 
+import io.ridgeline.storage.file.disk.ByteSource;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.DiskFile;
 import java.io.IOException;
@@ -36,13 +37,6 @@ public final class CompactedFile implements DiskFile {
     private final DiskFile stored;
     private final int size;
     private final ByteBuffer directory;
-
-    /// Reads the bytes of the file as they are stored.
-    @FunctionalInterface
-    public interface StoredBytes {
-        /// See [DiskFile#read].
-        int read(ByteBuffer to, long offset) throws IOException;
-    }
 
     private CompactedFile(DiskFile stored, int size, ByteBuffer directory) {
         this.stored = stored;
@@ -117,7 +111,7 @@ public final class CompactedFile implements DiskFile {
     }
 
     /// Reads like [#read(ByteBuffer, long)], but from another source, such as a mapping.
-    public int read(StoredBytes source, ByteBuffer to, long offset) throws IOException {
+    public int read(ByteSource source, ByteBuffer to, long offset) throws IOException {
         int count = Math.clamp(size - offset, 0, to.remaining());
         for (int done = 0; done < count; ) {
             int at = (int) offset + done;
@@ -131,8 +125,7 @@ public final class CompactedFile implements DiskFile {
     }
 
     /// Fills an array of zeros with the bytes of a block from an offset on.
-    private void readBlock(StoredBytes source, int block, int from, byte[] part)
-            throws IOException {
+    private void readBlock(ByteSource source, int block, int from, byte[] part) throws IOException {
         long at = directory.getInt(block * ROW_BYTES);
         ByteBuffer extents =
                 ByteBuffer.allocate(

@@ -1,6 +1,7 @@
 package io.ridgeline.storage.file.segment;
 
 import io.ridgeline.storage.file.disk.DiskFile;
+import io.ridgeline.storage.file.packed.PackedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -47,6 +48,10 @@ public final class LogScan {
     public record Source(long number, long salt, @Nullable DiskFile file) {
         SegmentReader reader(DiskFile open) throws IOException {
             return new SegmentReader(number, salt, open);
+        }
+
+        @Nullable PackedFile packed() {
+            return file == null ? null : PackedFile.open(file::read, salt);
         }
     }
 
@@ -123,6 +128,11 @@ public final class LogScan {
 
     /// {@return the header of a segment; null if no copy is intact}
     public static @Nullable SegmentHeader header(Source source) throws IOException {
+        PackedFile packed = source.packed();
+        if (packed != null) {
+            Outline outline = Outline.of(packed, source.salt);
+            return outline == null ? null : outline.header();
+        }
         return source.file == null ? null : source.reader(source.file).header();
     }
 
@@ -140,15 +150,39 @@ public final class LogScan {
                 visitor.gap(true, "segment " + source.number + " is missing");
                 continue;
             }
-            SegmentReader reader = source.reader(source.file);
             @Nullable SegmentHeader header = headers.get(source.number);
             if (header != null) {
                 beginSegment(header, source);
             }
-            readSegment(reader, header, nextHeader(i));
-            bytesRead += reader.bytesRead();
+            PackedFile packed = source.packed();
+            if (packed != null) {
+                readPacked(source, packed);
+            } else {
+                SegmentReader reader = source.reader(source.file);
+                readSegment(reader, header, nextHeader(i));
+                bytesRead += reader.bytesRead();
+            }
         }
         return end();
+    }
+
+    private void readPacked(Source source, PackedFile packed) throws IOException {
+        passPending();
+        Outline outline = Outline.of(packed, source.salt);
+        if (outline == null) {
+            visitor.gap(true, "the outline of segment " + source.number);
+        }
+        bytesRead +=
+                new PackedScan(source.number, packed, visitor)
+                        .run(outline == null ? List.of() : outline.controls());
+        endSegment = source.number;
+        chain.previousBatch = BatchChain.UNKNOWN;
+        chain.isDamaged = outline == null;
+        if (outline != null) {
+            chain.expected = outline.nextBatch();
+            chain.lastControl = outline.lastControl();
+            chain.end = outline.end();
+        }
     }
 
     private End end() {
@@ -197,9 +231,10 @@ public final class LogScan {
                 usedSegments.add(source.number);
                 continue;
             }
-            SegmentReader reader = source.reader(source.file);
-            @Nullable SegmentHeader header = reader.header();
-            if (next != null || isLastSegmentUsed(reader, header)) {
+            @Nullable SegmentHeader header = header(source);
+            if (next != null
+                    || source.packed() != null
+                    || isLastSegmentUsed(source.reader(source.file), header)) {
                 usedSegments.add(source.number);
                 if (header != null) {
                     headers.put(source.number, header);

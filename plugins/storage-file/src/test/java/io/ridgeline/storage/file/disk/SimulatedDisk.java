@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -65,6 +66,7 @@ public final class SimulatedDisk implements Disk {
         byte[] bytes = new byte[0];
         byte[] durable = new byte[0];
         final List<Write> unsynced = new ArrayList<>();
+        long writtenAt;
     }
 
     private record NameChange(String path, @Nullable Inode inode) {}
@@ -306,6 +308,16 @@ public final class SimulatedDisk implements Disk {
     }
 
     @Override
+    public Duration age(String path) throws IOException {
+        checkAlive();
+        Inode inode = files.get(path);
+        if (inode == null) {
+            throw new IOException("no file " + path);
+        }
+        return Duration.ofNanos(nanos - inode.writtenAt);
+    }
+
+    @Override
     public List<String> list(String folder) {
         checkAlive();
         TreeSet<String> names = new TreeSet<>();
@@ -442,6 +454,7 @@ public final class SimulatedDisk implements Disk {
         private void put(byte[] bytes, long offset) {
             inode.bytes = overwritten(inode.bytes, offset, bytes, 0, bytes.length);
             inode.unsynced.add(new Write(offset, bytes, -1));
+            inode.writtenAt = nanos;
         }
 
         @Override

@@ -1,0 +1,181 @@
+package io.ridgeline.storage.file.packed;
+
+import io.ridgeline.storage.file.disk.ByteSource;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A packed segment. Any thread may read it.
+///
+/// ```
+/// file       label, label at offset 4096, blocks, tables, 4096 zeros, tables, replacement blocks
+/// label      u32 magic, u64 position of the tables, u32 number of blocks, u32 length of the
+///            outline, u32 length of all entries, seal
+/// block      zstd frame with consecutive entries of one log, seal
+/// tables     root, outline, pages of the directory
+/// root       u64 first key of each page, seal
+/// outline    zstd frame with all that the segment has besides entries, seal
+/// page       for up to 64 blocks: u32 log id, u32 first offset, u32 position, u32 length; seal
+/// ```
+///
+/// Only the root is kept in memory, so a lookup reads a page and a block.
+public final class PackedFile {
+    /// The key with which the outline is sealed. No log has the id 0.
+    static final long OUTLINE_KEY = 0;
+
+    /// The first copy is tried twice, since a [BlockReplacer] may be writing one after the other.
+    private static final int[] PAGE_COPIES = {0, 1, 0};
+
+    private final ByteSource file;
+    private final Label label;
+    private final long[] firstKeys;
+
+    /// A page of the directory.
+    ///
+    /// @param copy the copy that was read
+    record Page(int copy, List<BlockAddress> rows) {}
+
+    private PackedFile(ByteSource file, Label label, long[] firstKeys) {
+        this.file = file;
+        this.label = label;
+        this.firstKeys = firstKeys;
+    }
+
+    /// {@return null if the segment is not packed, or if both copies of its label or root are
+    /// damaged}
+    public static @Nullable PackedFile open(ByteSource file, long salt) {
+        Label label = Label.decode(readOrEmpty(file, 0, Label.BYTES), salt);
+        if (label == null) {
+            label = Label.decode(readOrEmpty(file, Label.COPY_DISTANCE, Label.BYTES), salt);
+        }
+        for (int copy = 0; copy < 2 && label != null; copy++) {
+            ByteBuffer root = readOrEmpty(file, label.rootAt(copy), label.rootBytes());
+            if (Seal.isIntact(root, salt)) {
+                long[] firstKeys = new long[label.pageCount()];
+                root.asLongBuffer().get(firstKeys);
+                return new PackedFile(file, label, firstKeys);
+            }
+        }
+        return null;
+    }
+
+    private static ByteBuffer read(ByteSource file, long position, int length) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(length);
+        file.read(bytes, position);
+        return bytes.flip();
+    }
+
+    /// For parts with a second copy.
+    private static ByteBuffer readOrEmpty(ByteSource file, long position, int length) {
+        try {
+            return read(file, position, length);
+        } catch (IOException _) {
+            return ByteBuffer.allocate(0);
+        }
+    }
+
+    /// {@return the same file, read in another way}
+    public PackedFile through(ByteSource other) {
+        return new PackedFile(other, label, firstKeys);
+    }
+
+    Label label() {
+        return label;
+    }
+
+    /// {@return the length of all entries without compression, when they were packed}
+    public int contentBytes() {
+        return label.contentBytes();
+    }
+
+    /// {@return the size of the file before any block was replaced}
+    public long packedBytes() {
+        return label.end();
+    }
+
+    /// {@return the size of all that is not a block}
+    public long tableBytes() {
+        return Label.BLOCKS_AT + label.end() - label.tablesAt();
+    }
+
+    /// {@return all that the segment has besides entries; null if both copies are damaged}
+    public @Nullable ByteBuffer outline() {
+        ByteBuffer outline = null;
+        for (int copy = 0; copy < 2 && outline == null; copy++) {
+            outline =
+                    BlockCodec.decode(
+                            OUTLINE_KEY,
+                            readOrEmpty(file, label.outlineAt(copy), label.outlineBytes()));
+        }
+        return outline;
+    }
+
+    /// {@return the addresses of all blocks, sorted by key}
+    ///
+    /// @throws IOException if the disk cannot read a page of which no copy is intact
+    public List<BlockAddress> blocks() throws IOException {
+        List<BlockAddress> all = new ArrayList<>(label.blockCount());
+        for (int number = 0; number < firstKeys.length; number++) {
+            all.addAll(page(number).rows);
+        }
+        return all;
+    }
+
+    /// {@return a page; with one row that [is lost][BlockAddress#isLost] if it is damaged}
+    Page page(int number) throws IOException {
+        IOException failure = null;
+        for (int copy : PAGE_COPIES) {
+            try {
+                ByteBuffer page = read(file, label.pageAt(copy, number), label.pageBytes(number));
+                if (Seal.isIntact(page, firstKeys[number])) {
+                    return new Page(copy, BlockAddress.decode(page));
+                }
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        return new Page(0, List.of(new BlockAddress(firstKeys[number], 0, BlockAddress.LOST)));
+    }
+
+    /// {@return the number of the page whose range has a key; −1 if all keys are higher}
+    int pageOf(long key) {
+        int found = Arrays.binarySearch(firstKeys, key);
+        return found >= 0 ? found : -found - 2;
+    }
+
+    /// {@return the entries of the block that should have an entry; none if it is damaged}
+    ///
+    /// @param offset the offset of that entry in the original segment
+    public List<PackedRecord> blockWith(int logId, int offset) throws IOException {
+        long key = BlockAddress.key(logId, offset);
+        int number = pageOf(key);
+        if (number >= 0) {
+            for (BlockAddress row : page(number).rows.reversed()) {
+                if (row.key() <= key) {
+                    List<PackedRecord> records = row.logId() == logId ? records(row) : null;
+                    return records == null ? List.of() : records;
+                }
+            }
+        }
+        return List.of();
+    }
+
+    /// {@return the entries of a block; null if it is damaged}
+    public @Nullable List<PackedRecord> records(BlockAddress block) throws IOException {
+        if (block.length() <= 0) {
+            return block.isLost() ? null : List.of();
+        }
+        ByteBuffer content = BlockCodec.decode(block.key(), stored(block));
+        return content == null ? null : PackedRecord.split(content);
+    }
+
+    ByteBuffer stored(BlockAddress block) throws IOException {
+        return read(file, block.position(), block.length()).clear();
+    }
+}

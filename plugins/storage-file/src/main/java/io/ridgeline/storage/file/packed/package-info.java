@@ -1,0 +1,6 @@
+/// The file format of packed segments: entries in small compressed blocks, each of which can be
+/// replaced by itself (decision 66).
+@NullMarked
+package io.ridgeline.storage.file.packed;
+
+import org.jspecify.annotations.NullMarked;
