@@ -1,137 +1,206 @@
 package io.ridgeline.benchmarks.comparison;
 
+import static io.ridgeline.benchmarks.comparison.AgedStore.STREAM_EVENTS;
+
+import com.google.errorprone.annotations.FormatMethod;
 import io.ridgeline.benchmarks.process.PageCache;
-import io.ridgeline.client.Appender;
-import io.ridgeline.client.EventData;
+import io.ridgeline.benchmarks.process.Processes;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;
-import java.util.UUID;
-import java.util.stream.Stream;
+import java.util.concurrent.CompletableFuture;
 
-/// Compares a store as it is after years with PostgreSQL: each event has a transaction of its own,
-/// the events of a stream lie far apart, and none of them is cached.
-///
-/// @param folder an empty directory that the user `postgres` can access
-record AgedTable(Path root, Path folder, int millions) {
-    static final int STREAM_EVENTS = 20;
-    static final int LOADS = 1_000;
+/// Measures an [AgedStore] before and after its segments are packed, and compares it with
+/// PostgreSQL while nothing is cached.
+final class AgedTable {
+    private static final int LOADS = 1_000;
 
     /// The streams that warm up the code, without filling the page cache.
     private static final int WARM_UP_STREAMS = 10;
 
-    private static final int WARM_UP_LOADS = 20_000;
+    private static final int WARM_LOADS = 20_000;
+    private static final Duration LATENCY_TIME = Duration.ofSeconds(15);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    private final Path root;
+    private final Path folder;
+    private final int millions;
+    private final AgedStore store;
+    private final Random random = new Random(2);
+    private final StringBuilder table = new StringBuilder();
 
     /// The cost of loading a stream.
     record Load(double bytes, double micros) {}
 
-    /// {@return the table in Markdown}
+    /// The speed of reads from the page cache.
+    private record Warm(double loadMicros, double eventsPerSecond, long bytesPerEvent) {}
+
+    /// @param folder an empty directory that the user `postgres` can access
+    AgedTable(Path root, Path folder, int millions, boolean hasTags) {
+        this.root = root;
+        this.folder = folder;
+        this.millions = millions;
+        store =
+                new AgedStore(
+                        folder.resolve("data"), millions * (1_000_000 / STREAM_EVENTS), hasTags);
+    }
+
+    /// {@return the tables in Markdown}
     String measure() throws IOException {
-        int streams = millions * (1_000_000 / STREAM_EVENTS);
-        long events = (long) streams * STREAM_EVENTS;
         try (RidgelineCluster node = RidgelineCluster.trained(root, folder, 1, 0);
                 RidgelineClient client = node.connect()) {
-            fill(client, streams);
+            store.fill(client);
         }
-        Path data = folder.resolve("data");
-        long stored = size(data);
+        // In the same process, no segment is old enough at first, and then all are.
+        store.setWrittenAt(Instant.now().plus(Duration.ofDays(1)));
+        Warm packed;
+        try (RidgelineCluster node =
+                        new RidgelineCluster(
+                                root, folder, 1, 0, 0, "-Dridgeline.storage.file.pack-after=1s");
+                RidgelineClient client = node.connect()) {
+            packed = measurePacking(node, client);
+        }
+        measureCold(packed.bytesPerEvent);
+        return table.toString();
+    }
+
+    @FormatMethod
+    private void row(String format, Object... values) {
+        String line = String.format(format, values);
+        // Standard output has nothing but the tables.
+        System.err.println(line);
+        table.append(line).append('\n');
+    }
+
+    private Warm measurePacking(RidgelineCluster node, RidgelineClient client) throws IOException {
+        Warm unpacked = warm(client);
+        PacedCommands commands = new PacedCommands(client);
+        double usualMillis = commands.p99Millis(PacedCommands.until(LATENCY_TIME));
+        store.setWrittenAt(Instant.EPOCH);
+        long began = System.nanoTime();
+        double packingMillis = commands.p99Millis(PacedCommands.until(LATENCY_TIME));
+        while (!store.isPacked()) {
+            Processes.pause(POLL_INTERVAL);
+        }
+        double packingSeconds = (System.nanoTime() - began) / 1e9;
+        Warm packed = warm(client);
+        row("| %d million events, cached | not packed | packed |", millions);
+        row("| --- | --- | --- |");
+        row(
+                "| bytes on disk for an event | %d | %d |",
+                unpacked.bytesPerEvent, packed.bytesPerEvent);
+        row(
+                "| time to load a stream | %.0f µs | %.0f µs |",
+                unpacked.loadMicros, packed.loadMicros);
+        row(
+                "| events replayed per second | %,.0f | %,.0f |%n",
+                unpacked.eventsPerSecond, packed.eventsPerSecond);
+        row("| work | time | written | p99 of %,.0f commands per second |", commands.perSecond());
+        row("| --- | --- | --- | --- |");
+        row("| none | | | %.1f ms |", usualMillis);
+        row("| packing all segments | %.0f s | | %.1f ms |", packingSeconds, packingMillis);
+        began = System.nanoTime();
+        CompletableFuture<?> first =
+                CompletableFuture.runAsync(() -> {
+                    try {
+                        erase(client, 0);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
+        double erasingMillis = commands.p99Millis(first::isDone);
+        first.join();
+        row(
+                "| the first erasure of a stream | %.1f s | | %.1f ms |",
+                (System.nanoTime() - began) / 1e9, erasingMillis);
+        long written = node.bytesWritten();
+        began = System.nanoTime();
+        erase(client, 1);
+        row(
+                "| a later one | %.1f s | %.1f MB | |%n",
+                (System.nanoTime() - began) / 1e9, (node.bytesWritten() - written) / 1e6);
+        return packed;
+    }
+
+    private Warm warm(RidgelineClient client) throws IOException {
+        long bytes = store.bytes();
+        long events = count(client, Source.all());
+        long began = System.nanoTime();
+        require(events, count(client, Source.all()));
+        double perSecond = events * 1e9 / (System.nanoTime() - began);
+        load(client, store.streams(), WARM_LOADS);
+        return new Warm(
+                load(client, store.streams(), WARM_LOADS).micros,
+                perSecond,
+                // The events of the commands are tiny, so they do not count.
+                bytes / ((long) store.streams() * STREAM_EVENTS));
+    }
+
+    private static void erase(RidgelineClient client, int stream) throws IOException {
+        require(
+                STREAM_EVENTS,
+                client.erasures().erase(Erase.stream(AgedStore.stream(stream))).events());
+        while (!client.erasures().receipt().isFinished()) {
+            Processes.pause(POLL_INTERVAL);
+        }
+    }
+
+    private void measureCold(long bytesPerEvent) throws IOException {
         Load cold;
-        PageCache.drop(data);
+        PageCache.drop(store.data());
         try (RidgelineCluster node = RidgelineCluster.trained(root, folder, 1, 0);
                 RidgelineClient client = node.connect()) {
-            load(client, WARM_UP_STREAMS, WARM_UP_LOADS);
-            cold = load(client, streams, LOADS);
+            load(client, WARM_UP_STREAMS, WARM_LOADS);
+            cold = load(client, store.streams(), LOADS);
         }
         double replayed;
-        PageCache.drop(data);
+        PageCache.drop(store.data());
         try (RidgelineCluster node = RidgelineCluster.trained(root, folder, 1, 0);
                 RidgelineClient client = node.connect()) {
             long before = PageCache.bytesRead();
-            require(events, count(client, Source.all()));
-            replayed = (double) (PageCache.bytesRead() - before) / stored;
+            count(client, Source.all());
+            replayed = (double) (PageCache.bytesRead() - before) / store.bytes();
         }
         try (PostgreSql postgres = new PostgreSql(folder, false, 0)) {
+            int streams = store.streams();
             long theirBytes =
-                    postgres.fillAged(streams, STREAM_EVENTS, data(new Random(), streams - 1));
+                    postgres.fillAged(
+                            streams, STREAM_EVENTS, AgedStore.json(new Random(), streams - 1));
             Load theirs = postgres.loadCold(streams, LOADS);
-            return """
-            | %d million events | Ridgeline | PostgreSQL |
-            | --- | --- | --- |
-            | read from disk to load a cold stream of %d events | %.2f MB | %.2f MB |
-            | its time | %.1f ms | %.1f ms |
-            | bytes on disk for an event | %d | %d |
-            | read from disk for a cold replay, to the size of the store | %.2f | |
-            """
-                    .formatted(
-                            millions,
-                            STREAM_EVENTS,
-                            cold.bytes / 1e6,
-                            theirs.bytes / 1e6,
-                            cold.micros / 1e3,
-                            theirs.micros / 1e3,
-                            stored / events,
-                            theirBytes / events,
-                            replayed);
+            row("| %d million events, packed and not cached | Ridgeline | PostgreSQL |", millions);
+            row("| --- | --- | --- |");
+            row(
+                    "| read from disk to load a stream of %d events | %.2f MB | %.2f MB |",
+                    STREAM_EVENTS, cold.bytes / 1e6, theirs.bytes / 1e6);
+            row("| its time | %.1f ms | %.1f ms |", cold.micros / 1e3, theirs.micros / 1e3);
+            row(
+                    "| bytes on disk for an event | %d | %d |",
+                    bytesPerEvent, theirBytes / streams / STREAM_EVENTS);
+            row("| read from disk for a replay, to the size of the store | %.2f | |", replayed);
         }
     }
 
-    private static void fill(RidgelineClient client, int streams) {
-        Random random = new Random(1);
-        try (Appender appender = client.appender()) {
-            for (int version = 0; version < STREAM_EVENTS; version++) {
-                for (int stream = 0; stream < streams; stream++) {
-                    appender.add(
-                            client.append("order-" + stream)
-                                    .event(
-                                            EventData.json("ItemAdded", data(random, stream))
-                                                    .withId(randomId(random))));
-                }
-            }
-        }
-    }
-
-    private static String data(Random random, int stream) {
-        return "{\"orderId\":\"order-"
-                + stream
-                + "\",\"customerId\":\"customer-"
-                + stream / 3
-                + "\",\"product\":{\"sku\":\"SKU-"
-                + random.nextInt(50_000)
-                + "\",\"quantity\":"
-                + random.nextInt(9)
-                + ",\"unitPrice\":{\"amount\":"
-                + random.nextInt(99_999)
-                + ",\"currency\":\"EUR\"}},\"channel\":\"web\",\"correlationId\":\""
-                + randomId(random)
-                + "\",\"occurredAt\":\""
-                + Instant.now()
-                + "\"}";
-    }
-
-    private static UUID randomId(Random random) {
-        return new UUID(random.nextLong(), random.nextLong());
-    }
-
-    private static Load load(RidgelineClient client, int streams, int loads) throws IOException {
-        Random random = new Random(2);
+    private Load load(RidgelineClient client, int streams, int loads) throws IOException {
         long bytes = PageCache.bytesRead();
         long began = System.nanoTime();
         for (int i = 0; i < loads; i++) {
             require(
                     STREAM_EVENTS,
-                    count(client, Source.stream("order-" + random.nextInt(streams))));
+                    count(client, Source.stream(AgedStore.stream(random.nextInt(streams)))));
         }
         return new Load(
                 (double) (PageCache.bytesRead() - bytes) / loads,
                 (System.nanoTime() - began) / 1e3 / loads);
     }
 
-    private static long count(RidgelineClient client, Source source) {
+    static long count(RidgelineClient client, Source source) {
         long count = 0;
         try (EventIterator events = client.read(source).iterator()) {
             for (; events.hasNext(); events.next()) {
@@ -144,15 +213,7 @@ record AgedTable(Path root, Path folder, int millions) {
     private static void require(long expected, long found) {
         if (found != expected) {
             throw new IllegalStateException(
-                    "read %d events instead of %d".formatted(found, expected));
-        }
-    }
-
-    private static long size(Path data) throws IOException {
-        try (Stream<Path> files = Files.walk(data)) {
-            return files.filter(Files::isRegularFile)
-                    .mapToLong(file -> file.toFile().length())
-                    .sum();
+                    "found %d events instead of %d".formatted(found, expected));
         }
     }
 }

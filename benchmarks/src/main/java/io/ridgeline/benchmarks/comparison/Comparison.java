@@ -52,7 +52,7 @@ public final class Comparison implements Callable<Integer> {
                     Map.entry("--searches", List.of("--in-postgres")),
                     Map.entry("--retention", List.of("--in-postgres")),
                     Map.entry("--commands", List.of("--nodes", "--warm-up", "--slow-disk")),
-                    Map.entry("--aged", List.of()),
+                    Map.entry("--aged", List.of("--tags")),
                     Map.entry("--calls", List.of("--seconds", "--warm-up", "--umadb")),
                     Map.entry("--targets", List.of("--previous")),
                     Map.entry("--turns", List.of("--seconds", "--warm-up", "--nodes")));
@@ -166,6 +166,9 @@ public final class Comparison implements Callable<Integer> {
                     "Only compare cold reads in an old store of this many events (${FALLBACK-VALUE}) with PostgreSQL. Prints a table.")
     int agedMillions;
 
+    @Option(names = "--tags", description = "With --aged: give each event a tag.")
+    boolean hasTags;
+
     @Option(
             names = "--targets",
             description =
@@ -265,7 +268,7 @@ public final class Comparison implements Callable<Integer> {
                 throw new ParameterException(spec.commandLine(), "--aged takes a number from 1");
             }
             inNewFolder((_, folder) ->
-                    System.out.print(new AgedTable(root, folder, agedMillions).measure()));
+                    System.out.print(new AgedTable(root, folder, agedMillions, hasTags).measure()));
         }
         if (onlyCalls) {
             inNewFolder((_, folder) ->

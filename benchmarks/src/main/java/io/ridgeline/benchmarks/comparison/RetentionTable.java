@@ -5,7 +5,6 @@ import io.ridgeline.client.Appender;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Measures what deleted events leave behind on one node. In each stage, events of 1 KiB are
@@ -101,7 +99,9 @@ final class RetentionTable {
                                 "-Dridgeline.retention.trims-per-second=100000"));
         options.addAll(
                 database == null
-                        ? List.of("-Dridgeline.storage.file.segment-size=4M")
+                        ? List.of(
+                                "-Dridgeline.storage.file.segment-size=4M",
+                                "-Dridgeline.storage.file.pack-after=2s")
                         : database.nodeOptions(name));
         return new RidgelineCluster(
                 root,
@@ -150,14 +150,6 @@ final class RetentionTable {
     private long bytes(String name) throws IOException {
         return database != null
                 ? database.compactedBytes(name)
-                : sizeOf(folder.resolve(name).resolve("data").toFile());
-    }
-
-    /// Files may disappear meanwhile.
-    private static long sizeOf(File file) {
-        File[] children = file.listFiles();
-        return children == null
-                ? file.length()
-                : Stream.of(children).mapToLong(RetentionTable::sizeOf).sum();
+                : AgedStore.bytesIn(folder.resolve(name).resolve("data"));
     }
 }

@@ -147,6 +147,15 @@ final class RidgelineCluster implements RatedContender {
         return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
     }
 
+    /// {@return the bytes that a single node has had written to the disk so far}
+    long bytesWritten() throws IOException {
+        String name = "write_bytes: ";
+        return Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), "io")).stream()
+                .filter(line -> line.startsWith(name))
+                .mapToLong(line -> Long.parseLong(line.substring(name.length())))
+                .sum();
+    }
+
     /// {@return the CPU time that all nodes have taken so far}
     double cpuSeconds() {
         ProcessHandle main = process.toHandle();

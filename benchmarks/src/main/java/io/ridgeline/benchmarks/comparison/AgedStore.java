@@ -1,0 +1,127 @@
+package io.ridgeline.benchmarks.comparison;
+
+import io.ridgeline.client.Appender;
+import io.ridgeline.client.EventData;
+import io.ridgeline.client.RidgelineClient;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/// The data of one node as it is after years: each event has a transaction of its own, and the
+/// events of a stream lie far apart.
+///
+/// @param hasTags whether each event has a tag that names its customer
+record AgedStore(Path data, int streams, boolean hasTags) {
+    static final int STREAM_EVENTS = 20;
+
+    private static final List<String> TYPES =
+            List.of(
+                    "ItemAdded",
+                    "ItemRemoved",
+                    "AddressChanged",
+                    "PaymentAuthorized",
+                    "OrderShipped");
+    private static final String PACKED_MAGIC = "RLP1";
+
+    /// The open segment and the next one.
+    private static final int UNPACKED_SEGMENTS = 2;
+
+    static String stream(int number) {
+        return "order-" + number;
+    }
+
+    void fill(RidgelineClient client) {
+        Random random = new Random(1);
+        try (Appender appender = client.appender()) {
+            for (int version = 0; version < STREAM_EVENTS; version++) {
+                for (int stream = 0; stream < streams; stream++) {
+                    EventData event =
+                            EventData.json(
+                                            TYPES.get(random.nextInt(TYPES.size())),
+                                            json(random, stream))
+                                    .withId(randomId(random));
+                    appender.add(
+                            client.append(stream(stream))
+                                    .event(
+                                            hasTags
+                                                    ? event.withTag("customer", "" + stream / 3)
+                                                    : event));
+                }
+            }
+        }
+    }
+
+    static String json(Random random, int stream) {
+        return "{\"orderId\":\"order-"
+                + stream
+                + "\",\"customerId\":\"customer-"
+                + stream / 3
+                + "\",\"product\":{\"sku\":\"SKU-"
+                + random.nextInt(50_000)
+                + "\",\"quantity\":"
+                + random.nextInt(9)
+                + ",\"unitPrice\":{\"amount\":"
+                + random.nextInt(99_999)
+                + ",\"currency\":\"EUR\"}},\"channel\":\"web\",\"correlationId\":\""
+                + randomId(random)
+                + "\",\"occurredAt\":\""
+                + Instant.now()
+                + "\"}";
+    }
+
+    private static UUID randomId(Random random) {
+        return new UUID(random.nextLong(), random.nextLong());
+    }
+
+    /// Sets the time from which the node counts the age of each segment.
+    void setWrittenAt(Instant time) throws IOException {
+        for (Path segment : segments()) {
+            Files.setLastModifiedTime(segment, FileTime.from(time));
+        }
+    }
+
+    /// {@return whether all full segments are packed}
+    boolean isPacked() throws IOException {
+        List<Path> segments = segments();
+        int unpacked = 0;
+        for (Path segment : segments) {
+            try (InputStream in = Files.newInputStream(segment)) {
+                byte[] magic = in.readNBytes(PACKED_MAGIC.length());
+                unpacked +=
+                        new String(magic, StandardCharsets.ISO_8859_1).equals(PACKED_MAGIC) ? 0 : 1;
+            }
+        }
+        return unpacked
+                <= UNPACKED_SEGMENTS * segments.stream().map(Path::getParent).distinct().count();
+    }
+
+    private List<Path> segments() {
+        return files(data.toFile())
+                .filter(file -> file.getName().startsWith("segment-"))
+                .map(File::toPath)
+                .toList();
+    }
+
+    long bytes() {
+        return bytesIn(data);
+    }
+
+    /// {@return the size of the files below a folder, which may disappear meanwhile}
+    static long bytesIn(Path folder) {
+        return files(folder.toFile()).mapToLong(File::length).sum();
+    }
+
+    private static Stream<File> files(File file) {
+        File[] children = file.listFiles();
+        return children == null ? Stream.of(file) : Stream.of(children).flatMap(AgedStore::files);
+    }
+}
