@@ -1,6 +1,7 @@
 package io.ridgeline.storage.file;
 
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.manifest.BucketFolder;
 import io.ridgeline.storage.file.manifest.Manifest;
@@ -12,6 +13,7 @@ import io.ridgeline.storage.file.segment.Location;
 import io.ridgeline.storage.file.segment.SegmentSanitizer;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -81,7 +83,7 @@ final class BlockErasure implements SegmentErasure {
         DiskFile file = parts.folder().disk().open(segment.path(parts.folder().path()), false);
         BlockErasure erasure = null;
         try {
-            PackedFile packed = PackedFile.open(file::read, segment.salt());
+            PackedFile packed = PackedFile.openOrThrow(file::read, segment.salt());
             if (packed != null) {
                 erasure = new BlockErasure(parts, segment, request, targets, file, packed);
             }
@@ -142,7 +144,7 @@ final class BlockErasure implements SegmentErasure {
         }
         List<PackedRecord> records = packed.records(block);
         if (records == null) {
-            indexed().subMap(block.key(), keyEnd).values().forEach(policy::requireRepaired);
+            requireRepaired(indexed().subMap(block.key(), keyEnd).values());
             replacer.giveUp(block);
             return STEP_BYTES;
         }
@@ -169,6 +171,23 @@ final class BlockErasure implements SegmentErasure {
         return bytes;
     }
 
+    /// Reports all entries of a damaged block, so that they are repaired together.
+    private void requireRepaired(Collection<SegmentSanitizer.Indexed> entries) {
+        // Readers may still have the block in memory.
+        parts.segments().reopen(segment.number());
+        StorageException first = null;
+        for (SegmentSanitizer.Indexed entry : entries) {
+            try {
+                policy.requireRepaired(entry);
+            } catch (StorageException e) {
+                first = first == null ? e : first;
+            }
+        }
+        if (first != null) {
+            throw first;
+        }
+    }
+
     private NavigableMap<Long, SegmentSanitizer.Indexed> indexed() {
         if (indexed == null) {
             NavigableMap<Long, SegmentSanitizer.Indexed> byKey = new TreeMap<>();
@@ -184,10 +203,7 @@ final class BlockErasure implements SegmentErasure {
         if (isChanging) {
             return;
         }
-        if (request.done().isSettled(segment.number())) {
-            parts.progress()
-                    .update(request.generation(), state -> state.withChecked(number(), false));
-        }
+        parts.progress().unsettle(segment.number());
         parts.reserve().makeRoom(0, segment.path(folder.path()));
         // No recovery may take the truncations and repairs that the change relies on for a torn
         // write.
@@ -197,6 +213,10 @@ final class BlockErasure implements SegmentErasure {
 
     @Override
     public void close() {
-        file.close();
+        try (file) {
+            replacer.abandon();
+        } catch (IOException _) {
+            // The next attempt overwrites these blocks, and a later rewrite frees them.
+        }
     }
 }

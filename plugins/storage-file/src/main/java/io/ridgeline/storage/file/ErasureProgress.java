@@ -116,6 +116,15 @@ final class ErasureProgress {
         }
     }
 
+    /// Makes sure that the work after a crash checks all of a segment.
+    synchronized void unsettle(long segment) throws IOException {
+        if (state.isSettled(segment)) {
+            save(state.withChecked(segment, false));
+        } else if (mayBeAhead) {
+            save(state);
+        }
+    }
+
     /// Prepares for a repair, which leaves a damaged original in an unknown segment.
     ///
     /// @param knownIndex the last erasure of the log that was applied to the new copy

@@ -4,6 +4,7 @@ import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.manifest.BucketFolder;
 import io.ridgeline.storage.file.manifest.DroppedLogs;
 import io.ridgeline.storage.file.manifest.Manifest;
+import io.ridgeline.storage.file.packed.CompressionException;
 import io.ridgeline.storage.file.segment.IntactSegment;
 import io.ridgeline.storage.file.segment.Location;
 import java.io.IOException;
@@ -45,6 +46,9 @@ final class SegmentCompactor implements AutoCloseable {
     private volatile long searchAt;
     private volatile long retryAt;
     private volatile @Nullable SegmentRewrite rewrite;
+
+    /// The last segment that the present search for old ones has passed.
+    private long searched;
 
     /// The dropped logs for which the rewrite was begun; null if it has another reason.
     private @Nullable DroppedLogs dropping;
@@ -157,7 +161,7 @@ final class SegmentCompactor implements AutoCloseable {
             } else if (dropping != null) {
                 advance(dropping);
             }
-        } catch (IntactSegment.IrregularException _) {
+        } catch (IntactSegment.IrregularException | CompressionException _) {
             irregular.add(current.number());
         }
         close();
@@ -168,7 +172,7 @@ final class SegmentCompactor implements AutoCloseable {
             if (segment.number() == dropped.nextSegment() && canRewrite(segment)) {
                 SegmentSize size = size(segment);
                 if (size.isPacked()) {
-                    size = size.withDropped(folder, segment, dropped::contains);
+                    size = SegmentSize.of(folder, segment, dropped::contains);
                 }
                 if (!size.isPacked() || size.isWorthDropping(size.unusedBytes())) {
                     // Dropped logs alone are no reason to slow down the reads of a young segment.
@@ -215,21 +219,25 @@ final class SegmentCompactor implements AutoCloseable {
     private void beginOld() throws IOException {
         long end = openSegment();
         for (Manifest.Segment segment : folder.manifest().segments()) {
-            if (segment.number() >= end || irregular.contains(segment.number())) {
+            if (segment.number() <= searched
+                    || segment.number() >= end
+                    || irregular.contains(segment.number())) {
                 continue;
             }
-            boolean wasKnown = sizes.containsKey(segment.number());
-            SegmentSize size = size(segment);
-            if (size.isPacked()
-                    ? size.isWorthPurging(0)
-                    : size.storedBytes() > 0 && isOld(segment)) {
-                begin(segment, size, true);
-                return;
-            } else if (!wasKnown) {
-                // A step opens only one file.
-                return;
+            searched = segment.number();
+            SegmentSize known = sizes.get(segment.number());
+            if ((known != null && known.isPacked() && !known.isWorthPurging(0))
+                    || !exists(segment)) {
+                continue;
             }
+            SegmentSize size = size(segment);
+            if (size.isPacked() ? size.isWorthPurging(0) : isOld(segment)) {
+                begin(segment, size, true);
+            }
+            // A step asks the disk about one file.
+            return;
         }
+        searched = 0;
         searchAt = disk.nanoTime() + searchInterval().toNanos();
     }
 
@@ -245,15 +253,20 @@ final class SegmentCompactor implements AutoCloseable {
         return packAfter.compareTo(SEARCH_INTERVAL_MIN) < 0 ? SEARCH_INTERVAL_MIN : packAfter;
     }
 
+    /// An operator may put a missing file back.
+    private boolean exists(Manifest.Segment segment) {
+        return disk.exists(segment.path(folder.path()));
+    }
+
     private boolean canRewrite(Manifest.Segment segment) throws IOException {
-        SegmentSize size = size(segment);
-        return size.storedBytes() > 0 && !(size.isPacked() && irregular.contains(segment.number()));
+        return exists(segment)
+                && !(irregular.contains(segment.number()) && size(segment).isPacked());
     }
 
     private SegmentSize size(Manifest.Segment segment) throws IOException {
         SegmentSize size = sizes.get(segment.number());
         if (size == null) {
-            size = SegmentSize.of(folder, segment);
+            size = SegmentSize.of(folder, segment, null);
             sizes.put(segment.number(), size);
         }
         return size;
@@ -261,8 +274,7 @@ final class SegmentCompactor implements AutoCloseable {
 
     private void begin(Manifest.Segment segment, SegmentSize size, boolean packs)
             throws IOException {
-        // If the file has gone missing, the next attempt passes it.
-        sizes.remove(segment.number());
+
         DroppedLogs dropped = folder.manifest().dropped();
         rewrite =
                 packs

@@ -74,10 +74,18 @@ final class SegmentFileCache implements AutoCloseable {
         PageLoader pages = new PageLoader(MemorySegment.NULL);
         boolean hasMappingFailed;
         boolean isReplaced;
+        boolean isInDoubt;
         int users;
 
         OpenFile(DiskFile file, long salt) {
-            this.packed = PackedFile.open(file::read, salt);
+            PackedFile found = null;
+            try {
+                found = PackedFile.openOrThrow(file::read, salt);
+            } catch (IOException _) {
+                // The rest of a plain segment may be readable. The next read finds out again.
+                isInDoubt = true;
+            }
+            this.packed = found;
             this.compacted = file instanceof CompactedFile view ? view : null;
             this.file = compacted == null ? file : compacted.stored();
         }
@@ -341,8 +349,10 @@ final class SegmentFileCache implements AutoCloseable {
                 new OpenFile(
                         CompactedFile.open(disk, segment.path(folder), segment.salt()),
                         segment.salt());
-        closeUnused();
-        files.put(number, file);
+        if (!file.isInDoubt) {
+            closeUnused();
+            files.put(number, file);
+        }
         return file;
     }
 
@@ -361,7 +371,7 @@ final class SegmentFileCache implements AutoCloseable {
     /// {@return whether the file was replaced while it was in use}
     private synchronized boolean release(OpenFile file) {
         file.users--;
-        if ((closed || file.isReplaced) && file.users == 0) {
+        if ((closed || file.isReplaced || file.isInDoubt) && file.users == 0) {
             file.close();
         }
         return file.isReplaced;

@@ -161,13 +161,9 @@ final class SegmentPacking implements SegmentRewrite {
         private final PackedFile packed;
         private final Iterator<BlockAddress> blocks;
 
-        Blocks(PackedFile packed) throws IrregularException {
+        Blocks(PackedFile packed) {
             this.packed = packed;
-            try {
-                blocks = packed.blocks().iterator();
-            } catch (IOException _) {
-                throw irregular();
-            }
+            blocks = packed.blocks().iterator();
         }
 
         @Override

@@ -7,10 +7,11 @@ import io.ridgeline.storage.file.packed.BlockAddress;
 import io.ridgeline.storage.file.packed.PackedFile;
 import java.io.IOException;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// The size of a full segment, which tells whether a rewrite is worth its cost.
 ///
-/// @param storedBytes the size of the file; 0 if it is missing
+/// @param storedBytes the size of the file
 /// @param contentBytes the same before compression
 /// @param unusedBytes the space that erasures and dropped logs have left in a packed file
 record SegmentSize(boolean isPacked, long storedBytes, long contentBytes, long unusedBytes) {
@@ -21,36 +22,28 @@ record SegmentSize(boolean isPacked, long storedBytes, long contentBytes, long u
     /// at most four bytes are written for each one that is freed.
     private static final double DELETED_SHARE_MIN = 0.2;
 
-    /// Reads the size, and counts only replaced blocks as unused.
-    static SegmentSize of(BucketFolder folder, Manifest.Segment segment) throws IOException {
-        String path = segment.path(folder.path());
-        if (!folder.disk().exists(path)) {
-            return new SegmentSize(false, 0, 0, 0);
-        }
-        try (DiskFile file = folder.disk().openForReading(path)) {
-            long size = file.size();
-            PackedFile packed = PackedFile.open(file::read, segment.salt());
-            // A new block leaves about as much space as it takes.
-            return packed == null
-                    ? new SegmentSize(false, size, size, 0)
-                    : new SegmentSize(
-                            true, size, packed.contentBytes(), size - packed.packedBytes());
-        }
-    }
-
-    /// {@return the size of a packed segment, with the blocks of dropped logs as unused}
-    SegmentSize withDropped(BucketFolder folder, Manifest.Segment segment, IntPredicate isDropped)
+    /// Reads the size.
+    ///
+    /// @param isDropped tests the id of a log; null to count the blocks of all logs as used, which
+    ///   saves reading most directories
+    static SegmentSize of(
+            BucketFolder folder, Manifest.Segment segment, @Nullable IntPredicate isDropped)
             throws IOException {
         try (DiskFile file = folder.disk().openForReading(segment.path(folder.path()))) {
+            long size = file.size();
             PackedFile packed = PackedFile.open(file::read, segment.salt());
             if (packed == null) {
-                return this;
+                return new SegmentSize(false, size, size, 0);
             }
-            long unused = storedBytes - packed.tableBytes();
-            for (BlockAddress block : packed.blocks()) {
-                unused -= isDropped.test(block.logId()) ? 0 : block.length();
+            long unused = 0;
+            if (isDropped != null || size > packed.packedBytes()) {
+                unused = size - packed.tableBytes();
+                for (BlockAddress block : packed.blocks()) {
+                    unused -=
+                            isDropped != null && isDropped.test(block.logId()) ? 0 : block.length();
+                }
             }
-            return new SegmentSize(true, storedBytes, contentBytes, unused);
+            return new SegmentSize(true, size, packed.contentBytes(), unused);
         }
     }
 

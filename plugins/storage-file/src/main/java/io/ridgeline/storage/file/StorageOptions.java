@@ -39,7 +39,7 @@ public record StorageOptions(
                                     + " index is written to disk; 16 to 10000000."),
                     new ConfigKey(
                             "pack-after",
-                            "1d",
+                            "7d",
                             "Age at which a full log file is compressed, once the upgrade is finished; off to compress none."));
 
     static final int SEGMENT_BYTES_MIN = 64 << 10;

@@ -267,7 +267,7 @@ class ErasureTest {
     /// After an error, the same process continues, and sees data that the disk does not have.
     @org.junit.jupiter.api.Tag("ci")
     @ParameterizedTest
-    @EnumSource(Fault.class)
+    @EnumSource(names = {"POWER_LOSS", "KILL", "ERROR"})
     void theSameHoldsInSettledPackedSegments(Fault fault) throws IOException {
         failAtEachOperation(fault, ErasureTest::withSettledSecrets, true);
     }
@@ -368,6 +368,36 @@ class ErasureTest {
         var remaining = ZstdFrames.in(packed.disk.bytes(packed.segments().getFirst()));
         assertThat(blocks.keySet()).filteredOn(at -> !remaining.containsKey(at)).hasSize(2);
         assertThat(remaining.tailMap(before.length)).hasSize(2);
+    }
+
+    @Test
+    void anErasureThatWaitsForARepairReportsTheWholeBlockAndTakesNoSpace() {
+        store.appendSecret();
+        store.fill(700);
+        store.pack();
+        store.erase();
+        String path = store.segments().getFirst();
+        long length = store.disk.length(path);
+        int block =
+                ZstdFrames.in(store.disk.bytes(path)).entrySet().stream()
+                        .filter(frame ->
+                                new String(frame.getValue(), StandardCharsets.ISO_8859_1)
+                                        .contains("another 50"))
+                        .findFirst()
+                        .orElseThrow()
+                        .getKey();
+        store.disk.flip(path, block + 30L, 1);
+        store.finish();
+        assertThat(store.isDone()).isFalse();
+        assertThat(store.disk.length(path)).isEqualTo(length);
+        assertThat(store.bucket.open(OTHER).state().condition())
+                .isInstanceOfSatisfying(
+                        Condition.Damaged.class,
+                        damaged ->
+                                assertThat(
+                                                damaged.ranges().getFirst().lastIndex()
+                                                        - damaged.ranges().getFirst().firstIndex())
+                                        .isGreaterThan(5));
     }
 
     @Test

@@ -277,6 +277,14 @@ class PackingTest {
     }
 
     @Test
+    void aMissingSegmentHoldsUpNoOther() throws IOException {
+        bucket.allowFormatsOf(7);
+        pass(Duration.ofMinutes(1));
+        disk.delete(first());
+        pack();
+    }
+
+    @Test
     void aPackedSegmentIsNotWrittenEvenIfAllLaterOnesAreLost() throws IOException {
         pack();
         for (String path : segments().subList(1, segments().size())) {

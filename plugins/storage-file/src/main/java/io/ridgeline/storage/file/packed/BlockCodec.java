@@ -3,7 +3,6 @@ package io.ridgeline.storage.file.packed;
 import io.airlift.compress.MalformedInputException;
 import io.airlift.compress.zstd.ZstdCompressor;
 import io.airlift.compress.zstd.ZstdDecompressor;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -20,8 +19,8 @@ final class BlockCodec {
     /// {@return the stored form of a block}
     ///
     /// @param content a whole buffer on the heap
-    /// @throws IOException if the result does not decompress to the content
-    static ByteBuffer encode(long key, ByteBuffer content) throws IOException {
+    /// @throws CompressionException if the result does not decompress to the content
+    static ByteBuffer encode(long key, ByteBuffer content) throws CompressionException {
         ZstdCompressor zstd = new ZstdCompressor();
         int frameBytesMax = zstd.maxCompressedLength(content.limit());
         byte[] bytes = new byte[frameBytesMax + Seal.BYTES];
@@ -36,7 +35,7 @@ final class BlockCodec {
         ByteBuffer stored = Seal.close(ByteBuffer.wrap(bytes).position(length), key);
         // All replicas would repeat a defect of the compressor, and the original is deleted.
         if (!content.equals(decode(key, stored))) {
-            throw new IOException("a compressed block differs from its content");
+            throw new CompressionException();
         }
         return stored;
     }

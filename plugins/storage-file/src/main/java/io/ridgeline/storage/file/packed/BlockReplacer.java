@@ -42,6 +42,9 @@ public final class BlockReplacer {
     private long end;
     private long syncedEnd;
 
+    /// The size of the file before this work; -1 once the directory may name new blocks.
+    private long unchangedEnd;
+
     /// @param file the file of `packed`, open for writing
     public BlockReplacer(DiskFile file, PackedFile packed) throws IOException {
         this.file = file;
@@ -49,6 +52,7 @@ public final class BlockReplacer {
         label = packed.label();
         end = Math.max(file.size(), label.end());
         syncedEnd = end;
+        unchangedEnd = end;
         for (int number = 0; number < label.pageCount(); number++) {
             pages.add(packed.page(number));
         }
@@ -127,6 +131,7 @@ public final class BlockReplacer {
     /// Makes the directory name the new blocks. From then on, readers must open the file again.
     public void writeDirectory() throws IOException {
         file.sync();
+        unchangedEnd = -1;
         // The copy that was read is known to be intact, so it comes last.
         writePages(1);
         writePages(0);
@@ -139,6 +144,13 @@ public final class BlockReplacer {
             file.write(BlockAddress.encode(page.rows()), label.pageAt(page.copy() ^ flip, number));
         }
         file.sync();
+    }
+
+    /// Frees the blocks that were appended in vain, since each further attempt appends them again.
+    public void abandon() throws IOException {
+        if (unchangedEnd >= 0 && file.size() > unchangedEnd) {
+            file.truncate(unchangedEnd);
+        }
     }
 
     /// Overwrites some of the old bytes, after [#writeDirectory].

@@ -62,6 +62,29 @@ public final class PackedFile {
         return null;
     }
 
+    /// Does the same, but does not take a file that cannot be read at the moment for one that is
+    /// not packed.
+    ///
+    /// @throws IOException if no copy is intact, and one could not be read
+    public static @Nullable PackedFile openOrThrow(ByteSource file, long salt) throws IOException {
+        List<IOException> failures = new ArrayList<>();
+        PackedFile packed =
+                open(
+                        (to, offset) -> {
+                            try {
+                                return file.read(to, offset);
+                            } catch (IOException e) {
+                                failures.add(e);
+                                throw e;
+                            }
+                        },
+                        salt);
+        if (packed == null && !failures.isEmpty()) {
+            throw failures.getFirst();
+        }
+        return packed == null ? null : packed.through(file);
+    }
+
     private static ByteBuffer read(ByteSource file, long position, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         file.read(bytes, position);
@@ -113,15 +136,22 @@ public final class PackedFile {
         return outline;
     }
 
-    /// {@return the addresses of all blocks, sorted by key}
-    ///
-    /// @throws IOException if the disk cannot read a page of which no copy is intact
-    public List<BlockAddress> blocks() throws IOException {
+    /// {@return the addresses of all blocks, sorted by key} A page that cannot be read has one lost
+    /// row.
+    public List<BlockAddress> blocks() {
         List<BlockAddress> all = new ArrayList<>(label.blockCount());
         for (int number = 0; number < firstKeys.length; number++) {
-            all.addAll(page(number).rows);
+            try {
+                all.addAll(page(number).rows);
+            } catch (IOException _) {
+                all.addAll(lostPage(number).rows);
+            }
         }
         return all;
+    }
+
+    private Page lostPage(int number) {
+        return new Page(0, List.of(new BlockAddress(firstKeys[number], 0, BlockAddress.LOST)));
     }
 
     /// {@return a page; with one row that [is lost][BlockAddress#isLost] if it is damaged}
@@ -140,7 +170,7 @@ public final class PackedFile {
         if (failure != null) {
             throw failure;
         }
-        return new Page(0, List.of(new BlockAddress(firstKeys[number], 0, BlockAddress.LOST)));
+        return lostPage(number);
     }
 
     /// {@return the number of the page whose range has a key; −1 if all keys are higher}

@@ -4,9 +4,7 @@ import io.ridgeline.storage.file.packed.BlockAddress;
 import io.ridgeline.storage.file.packed.PackedFile;
 import io.ridgeline.storage.file.packed.PackedRecord;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -16,14 +14,10 @@ import org.jspecify.annotations.Nullable;
 record PackedScan(long number, PackedFile file, LogScan.Visitor visitor) {
     /// {@return the number of stored bytes that were read}
     long run(List<PackedRecord> controls) throws IOException {
-        Deque<BlockAddress> unread = new ArrayDeque<>();
-        try {
-            file.blocks().stream()
-                    .sorted(Comparator.comparingInt(BlockAddress::firstOffset))
-                    .forEach(unread::add);
-        } catch (IOException _) {
-            visitor.gap(false, "the directory of segment " + number);
-        }
+        List<BlockAddress> unread =
+                file.blocks().stream()
+                        .sorted(Comparator.comparingInt(BlockAddress::firstOffset))
+                        .toList();
         // Has one block of each log at most, besides the control records.
         Queue<PackedRecord> due =
                 new PriorityQueue<>(Comparator.comparingInt(PackedRecord::offset));
