@@ -44,7 +44,7 @@ test('appends that do not wait for each other keep their order', async () => {
 test('an append in several messages is one transaction, with one answer', async () => {
   const stream = newStream();
   const link = jsonEvent({ type: '$>', data: {} });
-  await assert.rejects(client.appendToStream(stream, [...events(5), link, ...events(5)], { batchAppendSize: 200 }), /has no links/);
+  await assert.rejects(client.appendToStream(stream, [...events(5), link, ...events(5)], { batchAppendSize: 200 }), /stores no links/);
   await client.appendToStream(stream, events(10), { batchAppendSize: 200, streamState: NO_STREAM });
   assert.equal((await read(stream)).length, 10);
 });
@@ -66,7 +66,7 @@ test("failures are the client's own errors", async () => {
 });
 
 test('missing features are refused with the alternative', async () => {
-  await assert.rejects(read('$ce-order'), /filter on the stream prefix/);
+  await assert.rejects(read('$ce-order-line'), /filter on the stream prefix/);
   await assert.rejects(client.setStreamMetadata(newStream(), { maxCount: 0.5 }), /whole number|integer/);
   await assert.rejects(client.setStreamMetadata(newStream(), { acl: { readRoles: ['ops'] } }), /ridgeline user/);
   await assert.rejects(client.listProjections(), /subscription to \$all/);

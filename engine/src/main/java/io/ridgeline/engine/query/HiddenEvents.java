@@ -38,12 +38,15 @@ public final class HiddenEvents {
 
     private final Map<StreamKey, Long> firstVersions;
     private final SkippedEvents skipped;
+    private final boolean showsDeleted;
 
     private HiddenEvents(Map<StreamKey, Long> firstVersions) {
-        this(firstVersions, SkippedEvents.NONE);
+        this(firstVersions, SkippedEvents.NONE, false);
     }
 
-    private HiddenEvents(Map<StreamKey, Long> firstVersions, SkippedEvents skipped) {
+    private HiddenEvents(
+            Map<StreamKey, Long> firstVersions, SkippedEvents skipped, boolean showsDeleted) {
+        this.showsDeleted = showsDeleted;
         this.firstVersions = firstVersions;
         this.skipped = skipped;
     }
@@ -76,12 +79,24 @@ public final class HiddenEvents {
         }
         Map<StreamKey, Long> highest = new HashMap<>(firstVersions);
         other.firstVersions.forEach((stream, version) -> highest.merge(stream, version, Math::max));
-        return new HiddenEvents(highest, skipped);
+        return new HiddenEvents(highest, skipped, showsDeleted);
     }
 
     /// {@return the same trims, with placeholders for some events}
     public HiddenEvents skipping(SkippedEvents events) {
-        return events.isEmpty() ? this : new HiddenEvents(firstVersions, events);
+        return events.isEmpty() ? this : new HiddenEvents(firstVersions, events, showsDeleted);
+    }
+
+    /// {@return the same for a reader that counts all events ever appended} It also gets
+    /// placeholders for trimmed events, and each placeholder has the [original
+    /// type][#originalType].
+    public HiddenEvents showingDeleted() {
+        return new HiddenEvents(firstVersions, skipped, true);
+    }
+
+    /// {@return the type with which an event was appended, for a reader from [#showingDeleted]}
+    public static String originalType(Events shown) {
+        return shown.type().equals(PLACEHOLDER_TYPE) ? shown.contentType() : shown.type();
     }
 
     /// {@return the lowest version of a stream that has not been trimmed}
@@ -97,9 +112,11 @@ public final class HiddenEvents {
             Events event,
             BiPredicate<Transaction, Events> reader,
             BooleanSupplier ifTrimmed) {
-        if (isTrimmed(transaction, event)) {
+        boolean isTrimmed = isTrimmed(transaction, event);
+        if (isTrimmed && (!showsDeleted || transaction.isTrim())) {
             return ifTrimmed.getAsBoolean();
-        } else if (!event.isErased()
+        } else if (!isTrimmed
+                && !event.isErased()
                 && (skipped.isEmpty() || skipped.get(event.sequence()) == null)) {
             return reader.test(transaction, event);
         }
@@ -116,7 +133,7 @@ public final class HiddenEvents {
                 || event.version() < firstVersion(transaction.streams().get(event.streamPlace()));
     }
 
-    private static Transaction placeholder(Transaction original, Events event) {
+    private Transaction placeholder(Transaction original, Events event) {
         Transaction placeholder =
                 Transaction.of(
                         original.partitionKey(),
@@ -125,7 +142,7 @@ public final class HiddenEvents {
                                         event.id(),
                                         event.stream(),
                                         PLACEHOLDER_TYPE,
-                                        "",
+                                        showsDeleted ? event.type() : "",
                                         event.createdMicros(),
                                         0,
                                         List.of(),

@@ -8,6 +8,7 @@ import io.grpc.ServerServiceDefinition;
 import io.quarkus.grpc.api.ServerBuilderCustomizer;
 import io.quarkus.grpc.runtime.config.GrpcServerConfiguration;
 import io.ridgeline.kurrentdb.call.ClientErrors;
+import io.ridgeline.kurrentdb.call.ErrorTrailers;
 import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.call.KurrentMethod;
 import io.ridgeline.kurrentdb.call.RequestHandler;
@@ -28,6 +29,7 @@ import io.vertx.grpc.VertxServerBuilder;
 import jakarta.inject.Singleton;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// Adds the services of KurrentDB to the node's gRPC server.
@@ -69,6 +71,14 @@ final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder
             }
         }
         services.values().forEach(service -> server.addService(service.build()));
+        server.intercept(new ErrorTrailers(Set.copyOf(services.keySet())));
+    }
+
+    /// Comes after the node's own guards, so that the interceptor of this front is the outermost
+    /// one.
+    @Override
+    public int priority() {
+        return 1;
     }
 
     private RequestHandler handlerOf(KurrentMethod method, FrontCall call) {

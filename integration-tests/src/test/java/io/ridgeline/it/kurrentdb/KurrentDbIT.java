@@ -57,6 +57,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -234,6 +235,44 @@ class KurrentDbIT {
                 () -> append("reused", StreamState.any(), old),
                 Status.Code.ALREADY_EXISTS,
                 "even after a delete");
+    }
+
+    @Test
+    void aRepeatMayDifferInItsTraceContextAlone() {
+        UUID id = UUID.randomUUID();
+        Function<String, EventData> traced =
+                metadata ->
+                        EventData.builderAsJson(id, "Traced", "{}".getBytes(UTF_8))
+                                .metadataAsBytes(metadata.replace('\'', '"').getBytes(UTF_8))
+                                .build();
+        WriteResult first =
+                append(
+                        "traced",
+                        StreamState.noStream(),
+                        traced.apply("{'a':1,'$traceId':'1','$spanId':'2'}"));
+        EventData again = traced.apply("{'a':1,'$traceId':'3','$spanId':'4'}");
+        assertThat(append("traced", StreamState.noStream(), again).getLogPosition())
+                .isEqualTo(first.getLogPosition());
+        assertRefused(
+                () ->
+                        append(
+                                "traced",
+                                StreamState.any(),
+                                traced.apply("{'a':2,'$traceId':'3','$spanId':'4'}")),
+                Status.Code.ALREADY_EXISTS,
+                "new ids");
+        assertThat(revisions("traced")).containsExactly(0L);
+    }
+
+    /// The Python client ignores the status of an error with details that it does not know.
+    @Test
+    void errorsHaveTheirCodeButNoDetails() {
+        assertThatThrownBy(() -> revisions("$settings"))
+                .extracting(Status::trailersFromThrowable)
+                .satisfies(trailers ->
+                        assertThat(trailers.keys())
+                                .contains("ridgeline-error")
+                                .doesNotContain("grpc-status-details-bin"));
     }
 
     @Test
@@ -640,12 +679,13 @@ class KurrentDbIT {
     @Test
     void missingFeaturesAndLimitsAreRefusedWithTheAlternative() {
         Status.Code invalid = Status.Code.INVALID_ARGUMENT;
-        assertRefused(() -> revisions("$ce-order"), invalid, "stream prefix \"order-\"");
-        assertRefused(() -> revisions("$et-Placed"), invalid, "event type \"Placed\"");
+        assertRefused(() -> revisions("$ce-order-line"), invalid, "stream prefix \"order-line-\"");
+        assertRefused(
+                () -> append("$et-Placed", StreamState.any(), events(1)), invalid, "only be read");
         assertRefused(
                 () -> append("$settings", StreamState.any(), events(1)), invalid, "ridgeline user");
         assertRefused(
-                () -> append("linked", StreamState.any(), event("$>")), invalid, "has no links");
+                () -> append("linked", StreamState.any(), event("$>")), invalid, "stores no links");
         assertRefused(
                 () -> append("many", StreamState.any(), events(1_001)),
                 invalid,

@@ -309,7 +309,10 @@ class PersistentSubscriptionsIT {
                 .hasMessageContaining("Maximum subscriptions reached");
 
         kurrent.deleteToStream("managed", "mail").join();
-        assertThat(first.dropped).succeedsWithin(PATIENCE).asString().contains("was dropped");
+        assertThat(first.dropped)
+                .succeedsWithin(PATIENCE)
+                .asString()
+                .contains("was dropped: it was deleted");
         assertThat(kurrent.getInfoToStream("managed", "mail").join()).isEmpty();
         assertThatThrownBy(() -> kurrent.updateToStream("managed", "mail").join())
                 .hasMessageContaining("does not exist");
@@ -335,8 +338,8 @@ class PersistentSubscriptionsIT {
 
     @Test
     void whatGroupsCannotDoIsRefusedWithTheAlternative() {
-        assertThatThrownBy(() -> kurrent.createToStream("$ce-order", "category").join())
-                .hasMessageContaining("filter on the stream prefix \"order-\"");
+        assertThatThrownBy(() -> kurrent.createToStream("$streams", "names").join())
+                .hasMessageContaining("ridgeline streams");
         assertThatThrownBy(() ->
                         kurrent.createToAll(
                                         "correlated",

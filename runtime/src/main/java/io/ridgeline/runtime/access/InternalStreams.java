@@ -21,6 +21,12 @@ public final class InternalStreams {
     /// The stream with the ids of erasures, and its partition key.
     public static final String ERASURE_REQUESTS = "$erasure-requests";
 
+    /// The partition key of the streams with marks of ranks.
+    public static final String RANKS = "$ranks";
+
+    /// The beginning of the names of these streams.
+    public static final String RANKS_PREFIX = "$ranks/";
+
     private InternalStreams() {}
 
     /// {@return whether a stream is one of these}
@@ -30,7 +36,9 @@ public final class InternalStreams {
                 || stream.equals(GROUPS)
                 || stream.equals(PARKED_ERRORS)
                 || stream.equals(RETENTION)
-                || stream.equals(RETENTION_PROGRESS);
+                || stream.equals(RETENTION_PROGRESS)
+                || stream.startsWith(RANKS_PREFIX)
+                || stream.equals(RANKS);
     }
 
     /// {@return whether lists of streams and exports leave a stream out}

@@ -24,6 +24,8 @@ import io.ridgeline.runtime.access.Permission;
 import io.ridgeline.runtime.call.CallMemory;
 import io.ridgeline.runtime.group.member.MemberCall;
 import io.ridgeline.runtime.group.member.MemberClient;
+import io.ridgeline.runtime.rank.RankService;
+import io.ridgeline.runtime.rank.RankedEvents;
 import io.ridgeline.runtime.read.BoundsReading;
 import io.ridgeline.runtime.read.EventLookupReading;
 import io.ridgeline.runtime.read.EventReceiver;
@@ -216,13 +218,45 @@ public final class Store {
 
     /// Begins a subscription.
     public ReadTask<?> subscribe(SubscribeRequest request, EventReceiver<SubscribeFrame> receiver) {
+        return subscribe(request, ScanRequest::of, receiver);
+    }
+
+    /// Begins a subscription to several partitions, [with deleted events][ScanRequest#withDeleted].
+    public ReadTask<?> subscribeWithDeleted(
+            SubscribeRequest request, EventReceiver<SubscribeFrame> receiver) {
+        return subscribe(request, each -> ScanRequest.of(each).withDeleted(), receiver);
+    }
+
+    /// {@return the last stored mark before the event with a rank}
+    public CompletableFuture<RankService.Found> markBefore(RankedEvents events, long rank) {
+        return readable(events).thenCompose(_ -> node.ranks().before(events, rank));
+    }
+
+    /// {@return the last stored mark up to an ordinal}
+    public CompletableFuture<RankService.Found> markUpTo(RankedEvents events, long ordinal) {
+        return readable(events).thenCompose(_ -> node.ranks().upTo(events, ordinal));
+    }
+
+    private CompletableFuture<?> readable(RankedEvents events) {
+        return CompletableFuture.completedFuture(access).thenAccept(events::requireReadable);
+    }
+
+    private ReadTask<?> subscribe(
+            SubscribeRequest request,
+            Function<SubscribeRequest, ScanRequest> events,
+            EventReceiver<SubscribeFrame> receiver) {
         return start(
                 SUBSCRIBE,
                 false,
                 receiver,
                 (task, context) ->
                         node.subscriptions()
-                                .subscribe(request, context, task, () -> !receiver.isReady()));
+                                .subscribe(
+                                        request,
+                                        events.apply(request),
+                                        context,
+                                        task,
+                                        () -> !receiver.isReady()));
     }
 
     /// Begins a lookup of the ends of a stream, key or partition, which has one notice.

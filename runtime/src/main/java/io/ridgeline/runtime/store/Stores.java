@@ -10,6 +10,7 @@ import io.ridgeline.runtime.append.AppendService;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.group.GroupService;
 import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.rank.RankService;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.retention.RetentionService;
 import io.ridgeline.runtime.subscribe.Subscriptions;
@@ -25,6 +26,7 @@ public record Stores(
         RetentionService retention,
         ReadService reads,
         Subscriptions subscriptions,
+        RankService ranks,
         GroupService groups,
         StoreCommands commands,
         AccessControl access,

@@ -55,6 +55,7 @@ final class Subscription implements Reading<SubscribeFrame>, ScanSink {
     /// @param isBlocked tells whether the connection accepts no more events
     Subscription(
             SubscribeRequest request,
+            ScanRequest events,
             ScanContext context,
             Subscriptions subscriptions,
             ReadTask<?> task,
@@ -64,7 +65,7 @@ final class Subscription implements Reading<SubscribeFrame>, ScanSink {
         this.subscriptions = subscriptions;
         this.task = task;
         this.isBlocked = isBlocked;
-        pending = new PendingScan(ScanRequest.of(request), context);
+        pending = new PendingScan(events, context);
         checkpointEvents =
                 request.getCheckpointEvents() == 0
                         ? DEFAULT_CHECKPOINT_EVENTS

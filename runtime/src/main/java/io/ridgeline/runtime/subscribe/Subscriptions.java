@@ -13,6 +13,7 @@ import io.ridgeline.runtime.read.ReadTask;
 import io.ridgeline.runtime.read.Reading;
 import io.ridgeline.runtime.read.scan.ScanContext;
 import io.ridgeline.runtime.read.scan.ScanLane;
+import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
@@ -61,10 +62,11 @@ public final class Subscriptions {
     /// @throws RefusedException if the request is invalid
     public Reading<SubscribeFrame> subscribe(
             SubscribeRequest request,
+            ScanRequest events,
             ScanContext scan,
             ReadTask<?> task,
             BooleanSupplier isBlocked) {
-        return new Subscription(request, scan, this, task, isBlocked);
+        return new Subscription(request, events, scan, this, task, isBlocked);
     }
 
     ByteString clusterId() {

@@ -145,7 +145,9 @@ public interface LogReader {
 
     /// Reads transactions like [#transactions], but may omit those without a selected event. The
     /// caller checks each event, since an index is only a hint, and continues after the last
-    /// transaction of the result. Purged events need not be found.
+    /// transaction of the result. Purged events need not be found by their tags. If they are not
+    /// found by their stream and type either, the revisions of KurrentDB's `$ce-` and `$et-`
+    /// streams change with each purge.
     ///
     /// The default omits nothing. A storage with an index returns little more than the transactions
     /// that match, and ends a long search without a match with any transaction that it has reached.

@@ -17,9 +17,14 @@ import java.util.Objects;
 /// Errors in the form that KurrentDB clients turn into their own exceptions. Most look at the
 /// trailer `exception`. The Python client looks for phrases in the message instead.
 public final class ClientErrors {
+    private static final Metadata.Key<String> OWN_CODE =
+            Metadata.Key.of("ridgeline-error", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<byte[]> DETAILS =
+            Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
     private ClientErrors() {}
 
-    /// {@return the error for a refusal of the store} It keeps the status and Ridgeline's details.
+    /// {@return the error for a refusal of the store} It keeps the status and Ridgeline's code.
     public static StatusRuntimeException of(Refusal refusal) {
         StatusRuntimeException plain = refusal.toException();
         Metadata trailers = Objects.requireNonNull(plain.getTrailers());
@@ -32,6 +37,14 @@ public final class ClientErrors {
             put(trailers, "maximum-append-size", Integer.toString(bytesMaxOf(refusal)));
         }
         return plain;
+    }
+
+    /// Removes the details of a refusal from the trailers of its status. The Python client ignores
+    /// the status if there are details that it does not know.
+    static void removeOwnDetails(Metadata trailers) {
+        if (trailers.containsKey(OWN_CODE)) {
+            trailers.discardAll(DETAILS);
+        }
     }
 
     /// {@return an error that clients know by name}
@@ -88,10 +101,10 @@ public final class ClientErrors {
                 details);
     }
 
-    /// {@return the message for a stream that is not as expected}
+    /// {@return the message for a stream that is not as expected} The Python client parses it.
     public static String describeWrongRevision(
             StreamName stream, ExpectedRevision expected, long current) {
-        return "WrongExpectedVersion in stream '%s'. Expected version: %d, Actual version: %d"
+        return "Refused with WrongExpectedVersion. Stream: %s, Expected version: %d, Actual version: %d"
                 .formatted(stream.name(), expected.value(), current);
     }
 

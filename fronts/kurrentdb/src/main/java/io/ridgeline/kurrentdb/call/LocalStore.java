@@ -143,6 +143,14 @@ public record LocalStore(FrontCall call, Store store) {
         relay(null, rest, store::subscribe, events, notices);
     }
 
+    /// Does the same with a placeholder for each deleted event.
+    public void subscribeWithDeleted(
+            Supplier<@Nullable SubscribeRequest> rest,
+            Consumer<StoredEvent> events,
+            Consumer<SubscribeFrame> notices) {
+        relay(null, rest, store::subscribeWithDeleted, events, notices);
+    }
+
     /// @param begun the first attempt, if it has begun
     private <Q, N> void relay(
             @Nullable ReadRelay<N> begun,

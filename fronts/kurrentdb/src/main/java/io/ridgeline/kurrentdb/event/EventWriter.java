@@ -4,6 +4,7 @@ import io.kurrent.dbclient.proto.shared.Shared;
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp;
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp.ReadEvent;
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp.ReadEvent.RecordedEvent;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.RecordedEventWriter;
 import io.ridgeline.runtime.wire.StoredEvent;
@@ -24,18 +25,55 @@ public final class EventWriter {
 
     /// Writes the fields of the response. Both positions of the event are its ordinal.
     public static void write(ProtoOutput out, StoredEvent stored, boolean idAsText) {
-        var event = stored.content();
-        long ordinal = stored.ordinal();
-        int guess = FIXED_BYTES + event.dataLength() + event.metadataLength();
+        int guess = guess(stored);
         int result = out.begin(ReadResp.EVENT_FIELD_NUMBER, guess);
+        writeEvent(out, stored, idAsText);
+        out.presentNumber(ReadEvent.COMMIT_POSITION_FIELD_NUMBER, stored.ordinal());
+        out.end(result, guess);
+    }
+
+    /// Writes the response for a link, which has the id, time and position of its event.
+    ///
+    /// @param stream the stream of the link
+    /// @param resolves whether to add the event, unless it is deleted
+    public static void writeLink(
+            ProtoOutput out,
+            String stream,
+            long revision,
+            StoredEvent stored,
+            boolean resolves,
+            boolean idAsText) {
+        var event = stored.content();
+        int guess = guess(stored);
+        int result = out.begin(ReadResp.EVENT_FIELD_NUMBER, guess);
+        if (resolves && !event.type().equals(ReservedNames.SKIPPED_TYPE)) {
+            writeEvent(out, stored, idAsText);
+        }
+        int link =
+                out.begin(
+                        resolves ? ReadEvent.LINK_FIELD_NUMBER : ReadEvent.EVENT_FIELD_NUMBER,
+                        FIXED_BYTES);
+        writePlace(out, stored, stream, revision, idAsText);
+        Events.forEachSystemMetadata(
+                Events.LINK_TYPE,
+                Events.LINK_CONTENT_TYPE,
+                event.createdMicros(),
+                (key, value) -> writeEntry(out, key, value));
+        out.text(RecordedEvent.DATA_FIELD_NUMBER, Events.linkTo(event.stream(), event.version()));
+        out.end(link, FIXED_BYTES);
+        out.presentNumber(ReadEvent.COMMIT_POSITION_FIELD_NUMBER, stored.ordinal());
+        out.end(result, guess);
+    }
+
+    private static int guess(StoredEvent stored) {
+        return FIXED_BYTES + stored.content().dataLength() + stored.content().metadataLength();
+    }
+
+    private static void writeEvent(ProtoOutput out, StoredEvent stored, boolean idAsText) {
+        var event = stored.content();
+        int guess = guess(stored);
         int recorded = out.begin(ReadEvent.EVENT_FIELD_NUMBER, guess);
-        writeId(out, event.id(), idAsText);
-        int stream = out.begin(RecordedEvent.STREAM_IDENTIFIER_FIELD_NUMBER, SHORT);
-        out.text(Shared.StreamIdentifier.STREAM_NAME_FIELD_NUMBER, event.stream());
-        out.end(stream, SHORT);
-        out.number(RecordedEvent.STREAM_REVISION_FIELD_NUMBER, event.version());
-        out.number(RecordedEvent.PREPARE_POSITION_FIELD_NUMBER, ordinal);
-        out.number(RecordedEvent.COMMIT_POSITION_FIELD_NUMBER, ordinal);
+        writePlace(out, stored, event.stream(), event.version(), idAsText);
         Events.forEachSystemMetadata(
                 event.type(),
                 event.contentType(),
@@ -44,8 +82,18 @@ public final class EventWriter {
         RecordedEventWriter.writeMetadata(out, RecordedEvent.CUSTOM_METADATA_FIELD_NUMBER, event);
         RecordedEventWriter.writeData(out, RecordedEvent.DATA_FIELD_NUMBER, event);
         out.end(recorded, guess);
-        out.presentNumber(ReadEvent.COMMIT_POSITION_FIELD_NUMBER, ordinal);
-        out.end(result, guess);
+    }
+
+    private static void writePlace(
+            ProtoOutput out, StoredEvent stored, String stream, long revision, boolean idAsText) {
+        long ordinal = stored.ordinal();
+        writeId(out, stored.content().id(), idAsText);
+        int identifier = out.begin(RecordedEvent.STREAM_IDENTIFIER_FIELD_NUMBER, SHORT);
+        out.text(Shared.StreamIdentifier.STREAM_NAME_FIELD_NUMBER, stream);
+        out.end(identifier, SHORT);
+        out.number(RecordedEvent.STREAM_REVISION_FIELD_NUMBER, revision);
+        out.number(RecordedEvent.PREPARE_POSITION_FIELD_NUMBER, ordinal);
+        out.number(RecordedEvent.COMMIT_POSITION_FIELD_NUMBER, ordinal);
     }
 
     private static void writeId(ProtoOutput out, UUID id, boolean asText) {

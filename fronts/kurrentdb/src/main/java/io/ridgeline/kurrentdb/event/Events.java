@@ -14,9 +14,15 @@ public final class Events {
     /// The media type of JSON, which the store keeps as an empty text.
     public static final String JSON = "application/json";
 
+    /// The type of links.
+    public static final String LINK_TYPE = "$>";
+
+    /// The media type of links.
+    public static final String LINK_CONTENT_TYPE = "application/octet-stream";
+
     private static final String TYPE = "type";
     private static final String CONTENT_TYPE = "content-type";
-    private static final String LINK_TYPE = "$>";
+
     private static final long TICKS_PER_MICRO = 10;
 
     private Events() {}
@@ -41,7 +47,7 @@ public final class Events {
         if (type.equals(LINK_TYPE)) {
             throw RefusedException.invalid(
                     "type",
-                    "Ridgeline has no links (\"$>\"); subscribe to $all with a filter, or append an"
+                    "Ridgeline stores no links (\"$>\"); read $ce-CATEGORY or $et-TYPE, or append an"
                             + " ordinary event that names the stream and revision");
         }
         return NewEvent.newBuilder()
@@ -49,6 +55,11 @@ public final class Events {
                 .setStream(stream.name())
                 .setType(type)
                 .setContentType(contentType);
+    }
+
+    /// {@return the data of a link to an event}
+    public static String linkTo(String stream, long revision) {
+        return revision + "@" + stream;
     }
 
     private static String required(Map<String, String> systemMetadata, String key) {

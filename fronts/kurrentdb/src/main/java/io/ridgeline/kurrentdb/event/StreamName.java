@@ -29,11 +29,18 @@ public record StreamName(String name) {
     ///
     /// @throws RefusedException if it cannot be addressed
     public static StreamName of(StreamIdentifier identifier) {
+        return new StreamName(textOf(identifier));
+    }
+
+    /// {@return the name of any stream}
+    ///
+    /// @throws RefusedException if it is not UTF-8
+    public static String textOf(StreamIdentifier identifier) {
         ByteString bytes = identifier.getStreamName();
         if (!bytes.isValidUtf8()) {
             throw RefusedException.invalid("stream", "the name is not UTF-8");
         }
-        return new StreamName(bytes.toStringUtf8());
+        return bytes.toStringUtf8();
     }
 
     /// {@return the message that names any stream}
@@ -54,15 +61,16 @@ public record StreamName(String name) {
     static RefusedException systemStream(String name) {
         return RefusedException.invalid(
                 "stream",
-                "Ridgeline has no system stream \"%s\"; %s".formatted(name, alternativeTo(name)));
+                "Ridgeline stores no system stream \"%s\"; %s"
+                        .formatted(name, alternativeTo(name)));
     }
 
     private static String alternativeTo(String name) {
         String subject = name.substring(name.indexOf('-') + 1);
-        if (name.startsWith("$ce-") || name.startsWith("$category-")) {
-            return "subscribe to $all with a filter on the stream prefix \"" + subject + "-\"";
-        } else if (name.startsWith("$et-")) {
-            return "subscribe to $all with a filter on the event type \"" + subject + "\"";
+        if (name.startsWith("$ce-") || name.startsWith("$et-")) {
+            return "its links are computed, so it can only be read and subscribed to by its name";
+        } else if (name.startsWith("$category-")) {
+            return "read $ce-" + subject + ", or list its streams with 'ridgeline streams'";
         } else if (name.startsWith("$persistentsubscription-")) {
             return "use the commands of 'ridgeline group'";
         }

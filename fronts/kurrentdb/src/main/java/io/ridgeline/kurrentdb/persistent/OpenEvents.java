@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Turns the acknowledgements of single events, in any order, into the answers to batches. Not
@@ -51,7 +52,7 @@ final class OpenEvents {
     }
 
     private final int attempts;
-    private final long firstRevision;
+    private final Predicate<RecordedEvent> isBeforeStart;
 
     /// The events that the consumer has got, and whose verdict the group has not, by ordinal.
     private final Map<Long, Sent> sent = new LinkedHashMap<>();
@@ -64,10 +65,10 @@ final class OpenEvents {
     private int attempt;
 
     /// @param attempts the number of failures after which the group parks a stream
-    /// @param firstRevision events below it count as handled
-    OpenEvents(int attempts, long firstRevision) {
+    /// @param isBeforeStart selects events that count as handled
+    OpenEvents(int attempts, Predicate<RecordedEvent> isBeforeStart) {
         this.attempts = attempts;
-        this.firstRevision = firstRevision;
+        this.isBeforeStart = isBeforeStart;
     }
 
     /// Opens a batch.
@@ -87,7 +88,7 @@ final class OpenEvents {
             Sent each = known == null ? new Sent(event) : known;
             sent.put(event.getOrdinal(), each);
             open.put(event.getOrdinal(), each);
-            if (event.getVersion() < firstRevision) {
+            if (isBeforeStart.test(event)) {
                 each.verdict = Verdict.HANDLED;
             } else if (known == null) {
                 unsent.add(event);
@@ -134,11 +135,19 @@ final class OpenEvents {
         return !open.isEmpty();
     }
 
-    /// {@return whether the open batch has a verdict on each event}
+    /// {@return whether the open batch has a verdict on each event, or up to one that is to be
+    /// parked} The latter must not wait for later events, or a replay would miss it.
     boolean isSettled() {
-        return isOpen()
-                && open.sequencedValues().reversed().stream()
-                        .allMatch(each -> each.verdict != null);
+        for (Sent each : open.values()) {
+            if (each.verdict == null) {
+                return false;
+            } else if (each.verdict == Verdict.PARK) {
+                return true;
+            } else if (each.hasFailed()) {
+                break;
+            }
+        }
+        return isOpen() && open.values().stream().allMatch(each -> each.verdict != null);
     }
 
     /// Closes the open batch.

@@ -1,6 +1,8 @@
 package io.ridgeline.kurrentdb.persistent;
 
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.CreateReq;
 import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.DeleteReq;
 import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.GetInfoReq;
@@ -25,7 +27,8 @@ import io.ridgeline.api.v1.ParkedStream;
 import io.ridgeline.api.v1.RetryParkedStreamsRequest;
 import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.event.Filters;
-import io.ridgeline.kurrentdb.event.StreamName;
+import io.ridgeline.kurrentdb.link.LinkCursor;
+import io.ridgeline.kurrentdb.link.LinkStream;
 import io.ridgeline.runtime.refusal.RefusedException;
 import java.util.Comparator;
 
@@ -48,7 +51,7 @@ public final class SubscriptionCommands {
         CreateReq.Options options = call.request(CreateReq.parser()).getOptions();
         SubscriptionName name = nameOf(options);
         CreateGroupRequest.Builder create =
-                name.isToAll() ? toAll(name, options) : toStream(name, options);
+                options.hasAll() ? toAll(name, options) : toStream(name, options);
         ask(
                 name,
                 ConsumerGroupsGrpc.getCreateGroupMethod(),
@@ -98,17 +101,30 @@ public final class SubscriptionCommands {
                                 options.hasStream()
                                         ? stream.getRevision()
                                         : options.getSettings().getRevision());
+        if (name.isToAll()) {
+            throw RefusedException.invalid(
+                    "stream", "create a subscription to $all with the client's method for $all");
+        }
+        GroupDefinition.Builder events = GroupDefinition.newBuilder();
+        name.links()
+                .ifPresentOrElse(
+                        links -> events.setFilter(links.events().filter()),
+                        () -> events.setStream(name.stream()));
         return SubscriptionSettings.of(name, options.getSettings(), Long.toString(first))
-                .toRequest(GroupDefinition.newBuilder().setStream(name.stream()).build())
-                .setStart(first == END ? atEnd() : after(lastOrdinalBefore(name.stream(), first)));
+                .toRequest(events.build())
+                .setStart(first == END ? atEnd() : after(lastOrdinalBefore(name, first)));
     }
 
     /// {@return the ordinal of the last event below a revision; −1 if there is none}
-    private long lastOrdinalBefore(String stream, long revision) {
+    private long lastOrdinalBefore(SubscriptionName name, long revision) {
+        LinkStream links = name.links().orElse(null);
+        if (links != null) {
+            return LinkCursor.at(call, links, revision).passedOrdinal();
+        }
         return revision == 0
                 ? -1
                 : new SubscriptionProgress(call)
-                        .lastUpTo(stream, revision - 1)
+                        .lastUpTo(name.stream(), revision - 1)
                         .map(SubscriptionProgress.Place::ordinal)
                         .orElse(-1L);
     }
@@ -184,7 +200,7 @@ public final class SubscriptionCommands {
                         ? null
                         : wanted.hasAll()
                                 ? SubscriptionName.ALL
-                                : StreamName.of(wanted.getStream()).name();
+                                : SubscriptionName.sourceOf(wanted.getStream());
         ListResp.Builder response = ListResp.newBuilder();
         String token = "";
         do {
@@ -248,6 +264,16 @@ public final class SubscriptionCommands {
                             .build());
         }
         call.send(Empty.getDefaultInstance());
+    }
+
+    /// {@return false only if the subscription is known to be missing}
+    boolean exists(SubscriptionName name) {
+        try {
+            var _ = status(name);
+            return true;
+        } catch (StatusRuntimeException e) {
+            return e.getStatus().getCode() != Status.Code.NOT_FOUND;
+        }
     }
 
     GroupStatus status(SubscriptionName name) {

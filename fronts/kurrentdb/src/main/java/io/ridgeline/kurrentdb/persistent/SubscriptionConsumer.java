@@ -6,12 +6,11 @@ import io.kurrent.dbclient.proto.shared.Shared;
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ConsumeResponse;
+import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.event.EventIds;
-import io.ridgeline.kurrentdb.event.Events;
-import io.ridgeline.kurrentdb.event.StreamName;
 import io.ridgeline.kurrentdb.persistent.OpenEvents.Verdict;
 import io.ridgeline.runtime.group.member.MemberCall;
 import io.ridgeline.runtime.group.member.MemberClient;
@@ -38,6 +37,7 @@ public final class SubscriptionConsumer {
     private final ReadReq.Options options;
     private final SubscriptionSettings settings;
     private final OpenEvents events;
+    private final ConsumerEvents messages;
     private final MemberCall member;
 
     /// Has at most one message of the consumer and one batch, besides notices and the ends of both.
@@ -59,7 +59,12 @@ public final class SubscriptionConsumer {
         this.call = call;
         this.options = options;
         this.settings = settings;
-        events = new OpenEvents(settings.info().getMaxRetryCount() + 1, settings.firstRevision());
+        messages = new ConsumerEvents(call, settings, options.getUuidOption().hasString());
+        long first = settings.firstRevision();
+        events =
+                new OpenEvents(
+                        settings.info().getMaxRetryCount() + 1,
+                        event -> messages.revisionOf(event) < first);
         member = call.store().store().consume(new GroupListener());
     }
 
@@ -140,7 +145,13 @@ public final class SubscriptionConsumer {
         }
         if (events.isSettled()) {
             send(ConsumeRequest.newBuilder().setAck(events.answer()));
-        } else if (now - heartbeatAtNanos >= 0) {
+        } else {
+            sendHeartbeatIfDue();
+        }
+    }
+
+    private void sendHeartbeatIfDue() {
+        if (System.nanoTime() - heartbeatAtNanos >= 0) {
             send(ConsumeRequest.newBuilder());
         }
     }
@@ -226,36 +237,13 @@ public final class SubscriptionConsumer {
                                                             + settings.name().group()))
                             .build());
         } else if (response.hasBatch()) {
+            messages.prepare(response.getBatch().getEventsList(), this::sendHeartbeatIfDue);
             // No heartbeat is sent meanwhile, so the group replaces a consumer that does not read.
             call.awaitReady();
             for (RecordedEvent event : events.open(response.getBatch())) {
-                call.send(toResponse(event, response.getBatch().getAttempt() - 1));
+                call.send(messages.toResponse(event, response.getBatch().getAttempt() - 1));
             }
         }
-    }
-
-    private ReadResp toResponse(RecordedEvent event, int retries) {
-        var recorded =
-                ReadResp.ReadEvent.RecordedEvent.newBuilder()
-                        .setId(EventIds.of(event, options.getUuidOption().hasString()))
-                        .setStreamIdentifier(StreamName.identifierOf(event.getStream()))
-                        .setStreamRevision(event.getVersion())
-                        .setCommitPosition(event.getOrdinal())
-                        .setPreparePosition(event.getOrdinal())
-                        .setCustomMetadata(event.getMetadata())
-                        .setData(event.getData());
-        Events.forEachSystemMetadata(
-                event.getType(),
-                event.getContentType(),
-                event.getCreatedMicros(),
-                recorded::putMetadata);
-        return ReadResp.newBuilder()
-                .setEvent(
-                        ReadResp.ReadEvent.newBuilder()
-                                .setCommitPosition(event.getOrdinal())
-                                .setRetryCount(retries)
-                                .setEvent(recorded))
-                .build();
     }
 
     private final class GroupListener implements MemberClient {
@@ -269,6 +257,10 @@ public final class SubscriptionConsumer {
         public void onEnd(@Nullable Refusal failure, boolean hasUnread) {
             if (failure != null) {
                 inputs.add(() -> {
+                    if (failure.code() == ErrorCode.ASSIGNMENT_LOST
+                            && !new SubscriptionCommands(call).exists(settings.name())) {
+                        throw settings.name().dropped("it was deleted");
+                    }
                     throw settings.name().error(failure);
                 });
             }

@@ -6,6 +6,7 @@ import io.kurrent.dbclient.proto.shared.Shared.StreamIdentifier;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.kurrentdb.call.ClientErrors;
 import io.ridgeline.kurrentdb.event.StreamName;
+import io.ridgeline.kurrentdb.link.LinkStream;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import java.nio.charset.StandardCharsets;
@@ -13,12 +14,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// The name of a persistent subscription. Unlike that of a group, it includes the stream, and may
 /// have any characters.
 ///
-/// @param stream [#ALL], or an ordinary stream
+/// @param stream [#ALL], a [LinkStream], or an ordinary stream
 record SubscriptionName(String stream, String group) {
     static final String ALL = "$all";
 
@@ -43,7 +45,22 @@ record SubscriptionName(String stream, String group) {
                     "has %d characters, expected 1 to %d"
                             .formatted(group.length(), GROUP_LENGTH_MAX));
         }
-        return new SubscriptionName(isToAll ? ALL : StreamName.of(stream).name(), group);
+        return new SubscriptionName(isToAll ? ALL : sourceOf(stream), group);
+    }
+
+    /// {@return the name of a stream that can have subscriptions} Clients pass on the name `$all`
+    /// that they get in a list.
+    ///
+    /// @throws RefusedException for another one
+    static String sourceOf(StreamIdentifier stream) {
+        String name = StreamName.textOf(stream);
+        return name.equals(ALL) || LinkStream.named(name).isPresent()
+                ? name
+                : new StreamName(name).name();
+    }
+
+    Optional<LinkStream> links() {
+        return LinkStream.named(stream);
     }
 
     boolean isToAll() {

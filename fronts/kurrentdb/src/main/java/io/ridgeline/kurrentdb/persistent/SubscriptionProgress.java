@@ -8,6 +8,8 @@ import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.kurrentdb.call.FrontCall;
+import io.ridgeline.kurrentdb.link.LinkRevisions;
+import io.ridgeline.kurrentdb.link.LinkStream;
 import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.StoredEvent;
@@ -43,7 +45,13 @@ record SubscriptionProgress(FrontCall call) {
     /// may not read gets neither.
     void describe(SubscriptionName name, GroupStatus group, SubscriptionInfo.Builder info) {
         try {
-            if (name.isToAll()) {
+            LinkStream links = name.links().orElse(null);
+            if (links != null) {
+                LinkRevisions revisions = new LinkRevisions(call, links);
+                info.setLastKnownEventPosition(text(revisions.lastUpTo(Long.MAX_VALUE)));
+                info.setLastCheckpointedEventPosition(
+                        text(revisions.lastUpTo(group.getCheckpointOrdinal())));
+            } else if (name.isToAll()) {
                 first(
                                 ScanRequest.of(
                                         ReadAllRequest.newBuilder()
@@ -58,8 +66,7 @@ record SubscriptionProgress(FrontCall call) {
                         .ifPresent(last -> {
                             info.setLastKnownEventPosition(Long.toString(last.revision()));
                             long handled = lastRevisionUpTo(group.getCheckpointOrdinal(), last);
-                            info.setLastCheckpointedEventPosition(
-                                    handled < 0 ? "" : Long.toString(handled));
+                            info.setLastCheckpointedEventPosition(text(handled));
                         });
             }
         } catch (RefusedException e) {
@@ -67,6 +74,10 @@ record SubscriptionProgress(FrontCall call) {
                 throw e;
             }
         }
+    }
+
+    private static String text(long revision) {
+        return revision < 0 ? "" : Long.toString(revision);
     }
 
     /// {@return the last revision that is trimmed, or not after an ordinal; −1 if there is none}

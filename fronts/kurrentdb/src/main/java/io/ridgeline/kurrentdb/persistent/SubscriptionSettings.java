@@ -123,7 +123,8 @@ record SubscriptionSettings(SubscriptionInfo info) {
     /// {@return the mode of the group} One stream has one consumer at a time, whatever the
     /// strategy.
     GroupMode mode() {
-        return name().isToAll() && !info.getNamedConsumerStrategy().equals(SINGLE)
+        return (name().isToAll() || name().links().isPresent())
+                        && !info.getNamedConsumerStrategy().equals(SINGLE)
                 ? GroupMode.GROUP_MODE_SHARED
                 : GroupMode.GROUP_MODE_EXCLUSIVE;
     }

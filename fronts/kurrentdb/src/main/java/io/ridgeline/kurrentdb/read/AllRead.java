@@ -27,6 +27,10 @@ final class AllRead {
 
     void run() {
         call.store().read(this::rest, this::send);
+        boolean coversAll = passed == (options.isBackwards() ? ReadOptions.END : -1);
+        if (coversAll && options.count() > 0 && !options.hasFilter()) {
+            call.send(Notices.emptyStore(options.wantsIdsAsText()));
+        }
     }
 
     private ScanRequest rest() {

@@ -11,15 +11,15 @@ import io.ridgeline.runtime.wire.StoredEvent;
 final class AllSubscription {
     private final FrontCall call;
     private final ReadOptions options;
+    private final Confirmation confirmation;
 
     /// The ordinal after which to continue.
     private long passed;
 
-    private boolean isConfirmed;
-
     AllSubscription(FrontCall call, ReadOptions options) {
         this.call = call;
         this.options = options;
+        confirmation = new Confirmation(call);
         passed = options.from();
     }
 
@@ -43,21 +43,14 @@ final class AllSubscription {
                 .build();
     }
 
-    private void confirmOnce() {
-        if (!isConfirmed) {
-            isConfirmed = true;
-            call.send(Notices.confirmation());
-        }
-    }
-
     private void sendEvent(StoredEvent event) {
-        confirmOnce();
+        confirmation.sendOnce();
         call.send(options.toResponse(event));
         passed = event.ordinal();
     }
 
     private void sendNotice(SubscribeFrame frame) {
-        confirmOnce();
+        confirmation.sendOnce();
         passed = frame.getCheckpointOrdinal();
         if (frame.hasCaughtUp()) {
             call.send(Notices.caughtUpInAll(passed));

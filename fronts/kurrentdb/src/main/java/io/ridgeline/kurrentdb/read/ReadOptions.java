@@ -2,15 +2,18 @@ package io.ridgeline.kurrentdb.read;
 
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadReq;
 import io.ridgeline.api.v1.Direction;
+import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.kurrentdb.event.EventWriter;
 import io.ridgeline.kurrentdb.event.Filters;
 import io.ridgeline.kurrentdb.event.StreamName;
+import io.ridgeline.kurrentdb.link.LinkStream;
 import io.ridgeline.runtime.call.ThreadLocalOutput;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.StoredEvent;
+import java.util.Optional;
 
 /// The options of a read. Its unsigned numbers beyond the range of `long` count as [#END].
 record ReadOptions(ReadReq.Options message) {
@@ -54,6 +57,31 @@ record ReadOptions(ReadReq.Options message) {
         return StreamName.of(message.getStream().getStreamIdentifier());
     }
 
+    /// {@return the category or type that the request names; empty for another stream, and for
+    /// `$all`}
+    Optional<LinkStream> linkStream() {
+        return LinkStream.named(StreamName.textOf(message.getStream().getStreamIdentifier()));
+    }
+
+    /// {@return the first revision that a subscription sends}
+    ///
+    /// Programs pass revision 0 for a stream that is still empty. Any other one beyond the end is a
+    /// checkpoint from other data, and waiting for it would pass over events.
+    ///
+    /// @param last the last revision of the stream; -1 if it has none
+    /// @throws RefusedException for such a revision
+    long firstToSend(String stream, long last) {
+        if (from() == END) {
+            return last + 1;
+        } else if (from() <= Math.max(0, last)) {
+            return from() + 1;
+        }
+        throw RefusedException.of(
+                ErrorCode.HISTORY_MISMATCH,
+                "cannot subscribe after revision %d, since stream \"%s\" has had only %d events; if that checkpoint is from another server, or from before a restore, subscribe from the start"
+                        .formatted(from(), stream, last + 1));
+    }
+
     /// {@return the revision or position that the request names, or [#END]; -1 for the start}
     long from() {
         if (isAll()) {
@@ -78,6 +106,10 @@ record ReadOptions(ReadReq.Options message) {
     /// {@return whether the client understands the first and last revision of a stream}
     boolean wantsRevisions() {
         return message.getControlOption().getCompatibility() != 0;
+    }
+
+    boolean wantsIdsAsText() {
+        return message.getUuidOption().hasString();
     }
 
     boolean hasFilter() {
@@ -108,7 +140,15 @@ record ReadOptions(ReadReq.Options message) {
     /// valid until this thread encodes the next one.
     EncodedMessage toResponse(StoredEvent event) {
         ProtoOutput out = ThreadLocalOutput.take();
-        EventWriter.write(out, event, message.getUuidOption().hasString());
+        EventWriter.write(out, event, wantsIdsAsText());
+        return out.toMessage();
+    }
+
+    /// {@return the same for a link to an event}
+    EncodedMessage toResponse(LinkStream stream, long revision, StoredEvent event) {
+        ProtoOutput out = ThreadLocalOutput.take();
+        EventWriter.writeLink(
+                out, stream.name(), revision, event, message.getResolveLinks(), wantsIdsAsText());
         return out.toMessage();
     }
 

@@ -81,13 +81,7 @@ final class StreamRead {
         boolean hasSearchedAll =
                 options.count() > 0 && from == (options.isBackwards() ? ReadOptions.END : 0);
         if (hasSearchedAll || ExpectedRevision.NO_STREAM.holdsFor(bounds)) {
-            call.send(
-                    ReadResp.newBuilder()
-                            .setStreamNotFound(
-                                    ReadResp.StreamNotFound.newBuilder()
-                                            .setStreamIdentifier(
-                                                    StreamName.identifierOf(stream.name())))
-                            .build());
+            call.send(Notices.streamNotFound(stream.name()));
             call.finish();
         } else {
             finish(bounds.getNextVersion() - 1);
@@ -96,7 +90,7 @@ final class StreamRead {
 
     private void finish(long lastRevision) {
         if (options.wantsRevisions()) {
-            call.send(ReadResp.newBuilder().setLastStreamPosition(lastRevision).build());
+            call.send(Notices.lastRevision(lastRevision));
         }
         call.finish();
     }

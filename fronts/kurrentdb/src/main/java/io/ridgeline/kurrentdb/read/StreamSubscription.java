@@ -11,23 +11,27 @@ import io.ridgeline.runtime.wire.StoredEvent;
 final class StreamSubscription {
     private final FrontCall call;
     private final ReadOptions options;
+    private final Confirmation confirmation;
     private final StreamName stream;
 
     /// The revision after which to continue.
     private long passed;
 
-    private boolean isConfirmed;
+    /// The first revision to send.
+    private long first;
 
     StreamSubscription(FrontCall call, ReadOptions options) {
         this.call = call;
         this.options = options;
+        confirmation = new Confirmation(call);
         stream = options.stream();
     }
 
     void run() {
         LocalStore store = call.store();
         long last = store.bounds(stream, call.deadline()).getNextVersion() - 1;
-        passed = options.from() == ReadOptions.END ? last : options.from();
+        first = options.firstToSend(stream.name(), last);
+        passed = Math.min(first - 1, last);
         store.subscribe(this::rest, this::sendEvent, this::sendNotice);
     }
 
@@ -42,21 +46,16 @@ final class StreamSubscription {
                 .build();
     }
 
-    private void confirmOnce() {
-        if (!isConfirmed) {
-            isConfirmed = true;
-            call.send(Notices.confirmation());
+    private void sendEvent(StoredEvent event) {
+        confirmation.sendOnce();
+        passed = event.content().version();
+        if (passed >= first) {
+            call.send(options.toResponse(event));
         }
     }
 
-    private void sendEvent(StoredEvent event) {
-        confirmOnce();
-        call.send(options.toResponse(event));
-        passed = event.content().version();
-    }
-
     private void sendNotice(SubscribeFrame frame) {
-        confirmOnce();
+        confirmation.sendOnce();
         if (frame.hasCaughtUp()) {
             call.send(Notices.caughtUpInStream(passed));
         }

@@ -29,6 +29,9 @@ public final class AppendCall implements RequestHandler {
 
     private boolean isSubmitted;
 
+    /// The refusal of a request that is still arriving.
+    private @Nullable RefusedException refusal;
+
     /// Creates the handler of a call.
     public AppendCall(FrontCall call) {
         this.call = call;
@@ -37,6 +40,25 @@ public final class AppendCall implements RequestHandler {
 
     @Override
     public void onMessage(byte[] message) {
+        try {
+            if (refusal == null) {
+                add(message);
+            }
+        } catch (RefusedException e) {
+            // The Go client shows only "EOF" if the call ends while it is still sending.
+            refusal = e;
+            write = null;
+            budget.close();
+        }
+        call.requestNext();
+    }
+
+    @Override
+    public void onRefused(RefusedException later) {
+        throw refusal == null ? later : refusal;
+    }
+
+    private void add(byte[] message) {
         AppendReq request = Require.parsed(AppendReq.parser(), message);
         if (write != null) {
             write.events().add(budget.add(eventOf(write.stream(), request)));
@@ -52,7 +74,6 @@ public final class AppendCall implements RequestHandler {
         } else {
             throw RefusedException.invalid("options", "must come before the events");
         }
-        call.requestNext();
     }
 
     @Override

@@ -1,12 +1,16 @@
 package io.ridgeline.kurrentdb.write;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
+import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetBoundsResponse;
+import io.ridgeline.api.v1.GetEventRequest;
+import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.api.v1.SetStreamMetadataRequest;
 import io.ridgeline.api.v1.StreamVersions;
 import io.ridgeline.api.v1.Trim;
@@ -96,10 +100,17 @@ final class Writer {
     }
 
     private WriteResult appendAcross(List<Write> writes) {
+        return run(writes, () -> attempt(writes));
+    }
+
+    private List<AppendResponse> attempt(List<Write> writes) {
+        if (writes.size() == 1) {
+            return List.of(attempt(writes.getFirst().toRequest().build()));
+        }
         AppendAcrossRequest.Builder parts = AppendAcrossRequest.newBuilder();
         writes.forEach(write -> parts.addParts(write.toRequest()));
         AppendAcrossRequest request = parts.build();
-        return run(writes, () -> attempt(each -> each.appendAcross(request)).getPartsList());
+        return attempt(each -> each.appendAcross(request)).getPartsList();
     }
 
     /// Trims a stream.
@@ -155,7 +166,12 @@ final class Writer {
         } catch (RefusedException e) {
             return switch (e.refusal().code()) {
                 case VERSION_CONFLICT -> conflict(writes, e.refusal().metadata());
-                case EVENT_ID_CONFLICT -> refuseIds(writes, e.refusal().message());
+                case EVENT_ID_CONFLICT -> {
+                    List<Write> first = writes.stream().map(this::asFirstSent).toList();
+                    yield first.equals(writes)
+                            ? refuseIds(writes, e.refusal().message())
+                            : decide(first, () -> attempt(first));
+                }
                 default -> throw e;
             };
         }
@@ -173,6 +189,50 @@ final class Writer {
             }
         }
         return written(responses);
+    }
+
+    /// {@return a write with the stored metadata of its events, where only the trace context
+    /// differs}
+    private Write asFirstSent(Write write) {
+        if (write.stream().isMetadata()) {
+            return write;
+        }
+        List<NewEvent> events = new ArrayList<>();
+        for (NewEvent event : write.events()) {
+            ByteString stored =
+                    TraceContext.mayBeIn(event.getMetadata())
+                            ? storedMetadata(write.stream(), event)
+                            : event.getMetadata();
+            if (!stored.equals(event.getMetadata())
+                    && !TraceContext.isOnlyDifference(stored, event.getMetadata())) {
+                return write;
+            }
+            events.add(event.toBuilder().setMetadata(stored).build());
+        }
+        return new Write(write.stream(), write.expected(), events);
+    }
+
+    /// {@return empty if there is no such event, or the user may not read it}
+    private ByteString storedMetadata(StreamName stream, NewEvent event) {
+        GetEventRequest request =
+                GetEventRequest.newBuilder()
+                        .setId(event.getId())
+                        .setPartitionKey(stream.partitionKey())
+                        .setConsistency(Consistency.LINEARIZABLE)
+                        .build();
+        try {
+            return store.retried(
+                    each ->
+                            each.event(
+                                    request,
+                                    found -> ByteString.copyFrom(found.content().metadata())),
+                    deadline);
+        } catch (RefusedException e) {
+            return switch (e.refusal().code()) {
+                case NOT_FOUND, PERMISSION_DENIED -> ByteString.EMPTY;
+                default -> throw e;
+            };
+        }
     }
 
     private static WriteResult written(List<AppendResponse> responses) {

@@ -22,7 +22,7 @@ class FiltersTest {
     @Test
     void filtersThatCouldNeverWorkAreRefused() {
         assertThatThrownBy(() -> Filters.onStreams("", List.of("$ce-order")))
-                .hasMessageContaining("\"order-\"");
+                .hasMessageContaining("by its name");
         assertThatThrownBy(() -> Filters.onTypes("a", List.of("b")))
                 .hasMessageContaining("one of them");
     }

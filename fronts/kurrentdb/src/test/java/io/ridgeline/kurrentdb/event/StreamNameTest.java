@@ -24,8 +24,8 @@ class StreamNameTest {
     @CsvSource({
         "'',has no name",
         "$$,has no name",
-        "$ce-order,prefix \"order-\"",
-        "$et-Placed,type \"Placed\"",
+        "$ce-order,only be read",
+        "$category-order,$ce-order",
         "$$$all,readAll",
         "$streams,ridgeline streams",
         "$settings,ridgeline user",

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /// An event is written as its stream and its ordinal, such as `a1`. That text is also its id.
 class OpenEventsTest {
-    private final OpenEvents events = new OpenEvents(3, 0);
+    private final OpenEvents events = new OpenEvents(3, _ -> false);
     private long generation = 1;
 
     /// {@return the events that the consumer gets}
@@ -50,6 +50,17 @@ class OpenEventsTest {
         assertThat(events.isSettled()).isFalse();
         settle(Verdict.HANDLED, "a2");
         assertThat(answer()).isEqualTo("3");
+    }
+
+    @Test
+    void anEventIsParkedWithoutWaitingForLaterOnes() {
+        open(1, "a1", "b2", "c3");
+        settle(Verdict.HANDLED, "a1");
+        settle(Verdict.PARK, "b2");
+        assertThat(answer()).isEqualTo("1 why park");
+        assertThat(open(1, "c3")).isEmpty();
+        settle(Verdict.HANDLED, "c3");
+        assertThat(answer()).isEqualTo("1");
     }
 
     @Test

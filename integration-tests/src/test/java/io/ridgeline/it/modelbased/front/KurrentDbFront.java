@@ -111,6 +111,7 @@ public final class KurrentDbFront implements Front {
                 .join()
                 .getEvents()
                 .stream()
+                .filter(event -> !event.getEvent().getEventType().equals("$empty"))
                 .map(this::shown)
                 .toList();
     }

@@ -21,6 +21,7 @@ import io.ridgeline.runtime.monitoring.NodeMonitor;
 import io.ridgeline.runtime.monitoring.SecurityChecks;
 import io.ridgeline.runtime.node.Features;
 import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.rank.RankService;
 import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.retention.RetentionService;
 import io.ridgeline.runtime.store.StoreCommands;
@@ -137,6 +138,7 @@ final class NodeBeans {
                 retention,
                 features.reads(),
                 features.subscriptions(),
+                new RankService(features.context(), features.reads()),
                 features.groups(),
                 new StoreCommands(features.groups(), erasures, features.reads(), audit),
                 access,

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.read.cursor;
 
 import io.ridgeline.api.v1.Filter;
+import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.access.StreamPrefixes;
 import io.ridgeline.runtime.wire.QueryParser;
@@ -30,10 +31,12 @@ public final class EventFilter {
     private final Query query;
     private final long createdFromMicros;
     private final boolean wantsNotices;
+    private final boolean wantsDeleted;
     private final @Nullable Predicate<String> streamPattern;
     private final @Nullable Predicate<String> typePattern;
 
-    private EventFilter(Filter filter) {
+    private EventFilter(Filter filter, boolean wantsDeleted) {
+        this.wantsDeleted = wantsDeleted;
         given = filter;
         streamPrefixes = List.copyOf(filter.getStreamPrefixesList());
         query = QueryParser.parse(filter);
@@ -54,7 +57,17 @@ public final class EventFilter {
     }
 
     public static EventFilter of(Filter filter) {
-        return new EventFilter(filter);
+        return new EventFilter(filter, false);
+    }
+
+    /// {@return a filter that also matches the placeholders of deleted events, by their stream and
+    /// original type} Only a scan of several partitions delivers those of trimmed events.
+    public EventFilter withDeleted() {
+        return new EventFilter(given, true);
+    }
+
+    boolean wantsDeleted() {
+        return wantsDeleted;
     }
 
     /// {@return an estimate of the heap that it holds, which errs on the high side}
@@ -124,7 +137,9 @@ public final class EventFilter {
                 && query.matches(event)
                 && (streamPattern == null || streamPattern.test(event.stream()))
                 && (typePattern == null || typePattern.test(event.type()))
-                && (types.isEmpty() || types.contains(event.type()))
+                && (types.isEmpty()
+                        || types.contains(
+                                wantsDeleted ? HiddenEvents.originalType(event) : event.type()))
                 && (tags.isEmpty()
                         || (event.tagCount() >= tags.size() && event.tags().containsAll(tags)));
     }

@@ -5,13 +5,15 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.refusal.Require;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
 
 /// The regular expression of a filter. RE2 matches in linear time, so no pattern can hold up a
 /// node.
 ///
-/// RE2 has no lookarounds, but clients of KurrentDB exclude names with a negative lookahead at the
-/// beginning. That one is matched separately.
+/// RE2 has no lookarounds, but clients of KurrentDB exclude names with negative lookaheads at the
+/// beginning. Those are matched separately.
 final class NamePattern {
     private static final int LENGTH_MAX = 1_024;
     private static final int PROGRAM_SIZE_MAX = 2_000;
@@ -47,13 +49,11 @@ final class NamePattern {
             throw tooLarge(field);
         }
         try {
-            return source.startsWith(LOOKAHEAD)
-                    ? withLookahead(field, source)
-                    : finder(field, source);
+            return withLookaheads(field, source);
         } catch (PatternSyntaxException e) {
             throw RefusedException.invalid(
                     field,
-                    "is not valid in RE2, which has no backreferences, and no lookarounds but one ^(?!...) at the beginning: "
+                    "is not valid in RE2, which has no backreferences, and no lookarounds but ^(?!...) at the beginning: "
                             + e.getDescription());
         }
     }
@@ -69,22 +69,37 @@ final class NamePattern {
         return source.startsWith(LOOKAHEAD) ? 2 * once : once;
     }
 
-    /// The lookahead ends at the first parenthesis that makes it a valid pattern.
-    private static Predicate<String> withLookahead(String field, String source) {
-        for (int end = source.indexOf(')'); end > 0; end = source.indexOf(')', end + 1)) {
-            Predicate<String> excluded;
-            try {
-                excluded = finder(field, "^(?:" + source.substring(LOOKAHEAD.length(), end + 1));
-            } catch (PatternSyntaxException _) {
-                continue;
+    /// A lookahead ends at the first parenthesis that makes it a valid pattern.
+    private static Predicate<String> withLookaheads(String field, String source) {
+        List<String> excluded = new ArrayList<>();
+        String rest = source;
+        for (int end = source.indexOf(')');
+                end > 0 && rest.startsWith(LOOKAHEAD);
+                end = rest.indexOf(')', end + 1)) {
+            String lookahead = "(?:" + rest.substring(LOOKAHEAD.length(), end + 1);
+            if (isValid(lookahead)) {
+                excluded.add(lookahead);
+                rest = "^" + rest.substring(end + 1);
+                end = 0;
             }
-            // The lookahead belongs only to the first alternative of the rest.
-            String rest = source.substring(end + 1);
-            Predicate<String> all = finder(field, "^" + rest);
-            Predicate<String> otherAlternatives = finder(field, NOTHING + rest);
-            return name -> (excluded.test(name) ? otherAlternatives : all).test(name);
         }
-        return finder(field, source);
+        Predicate<String> all = finder(field, rest);
+        if (excluded.isEmpty()) {
+            return all;
+        }
+        // The lookaheads belong only to the first alternative of the rest.
+        Predicate<String> isExcluded = finder(field, "^(?:" + String.join("|", excluded) + ")");
+        Predicate<String> otherAlternatives = finder(field, NOTHING + rest.substring(1));
+        return name -> (isExcluded.test(name) ? otherAlternatives : all).test(name);
+    }
+
+    private static boolean isValid(String source) {
+        try {
+            Pattern.compile(source);
+            return true;
+        } catch (PatternSyntaxException _) {
+            return false;
+        }
     }
 
     private static Predicate<String> finder(String field, String source) {

@@ -37,6 +37,8 @@ public final class PartitionCursor {
 
     private long next;
 
+    private boolean showsDeleted;
+
     /// Whether events were omitted since the last one that was delivered.
     private boolean isAfterGap;
 
@@ -101,6 +103,7 @@ public final class PartitionCursor {
     public void narrowTo(EventFilter filter) {
         if (filtered == null && stream == null && query == null) {
             filtered = FilteredLog.of(direction, filter);
+            showsDeleted = filter.wantsDeleted();
         }
     }
 
@@ -233,7 +236,8 @@ public final class PartitionCursor {
                 filtered == null
                         ? log.transactions(sequence, direction, bytesMax)
                         : filtered.read(log, sequence, end.lastSequence(), bytesMax);
-        return new MergeSource.Page(entries, log.hiddenAmong(entries));
+        HiddenEvents hidden = log.hiddenAmong(entries);
+        return new MergeSource.Page(entries, showsDeleted ? hidden.showingDeleted() : hidden);
     }
 
     private boolean readKey(

@@ -203,6 +203,12 @@ public record ScanRequest(
         return new ScanRequest(source, start, Direction.FORWARD, filter, Long.MAX_VALUE, null);
     }
 
+    /// {@return the same scan of several partitions, with a placeholder for each deleted event}
+    public ScanRequest withDeleted() {
+        return new ScanRequest(
+                source, start, direction, () -> filter.get().withDeleted(), limit, end);
+    }
+
     /// {@return the stream that a request names}
     public static StreamKey streamKey(String stream, String partitionKey) {
         if (stream.isEmpty()) {

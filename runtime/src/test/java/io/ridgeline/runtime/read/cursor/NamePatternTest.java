@@ -30,6 +30,8 @@ class NamePatternTest {
                 "^[^\\$].*",
                 "^(?!(\\$.+$|PersistentConfig\\d+$|Result$))",
                 "^(?!a)b|c",
+                "^(?!\\$)(?!Result$).+",
+                "^(?!a)(?!(my|o))(?!b).|c",
                 "^(?!a\\))",
                 "^(?![a)]).",
                 "^(?!Result$|my)[^o]",
@@ -43,7 +45,7 @@ class NamePatternTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"(", "^(?!a", "a(?!b)", "^(?!a)(?!b)", "(a)\\1"})
+    @ValueSource(strings = {"(", "^(?!a", "a(?!b)", "^(?!a)b(?!c)", "(a)\\1"})
     void namesTheFieldOfAnInvalidPattern(String source) {
         assertThatThrownBy(() -> NamePattern.compile("field", source))
                 .isInstanceOf(RefusedException.class)

@@ -1,0 +1,5 @@
+/// The ranks of events among all those of their category or type (decision 67).
+@NullMarked
+package io.ridgeline.runtime.rank;
+
+import org.jspecify.annotations.NullMarked;
