@@ -15,13 +15,16 @@ import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.cli.output.TerminalText;
 import io.ridgeline.cli.output.UserError;
+import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -113,6 +116,12 @@ public final class ImportCommand extends ClientCommand {
     boolean isUnordered;
 
     @Option(
+            names = "--complete",
+            description =
+                    "For kurrentdb: also bring metadata and tombstones, and keep the revisions of truncated and deleted streams, which needs the right to trim.")
+    boolean isComplete;
+
+    @Option(
             names = "--dry-run",
             description = "Change nothing; list all events that would be refused.")
     boolean dryRun;
@@ -127,6 +136,8 @@ public final class ImportCommand extends ClientCommand {
         Timestamps timestamps = times.ofFiles();
         if (!streamName.equals(CloudEventsSource.SUBJECT) && !"cloudevents".equals(from)) {
             throw usage("--stream-name needs --from cloudevents");
+        } else if (isComplete && (renumbers || !"kurrentdb".equals(from))) {
+            throw usage("--complete needs --from kurrentdb, and excludes --renumber");
         }
         if (isUnordered && !"kurrentdb".equals(from)) {
             throw usage("--unordered needs --from kurrentdb");
@@ -159,7 +170,7 @@ public final class ImportCommand extends ClientCommand {
                                     file, terminal().environment("PGPASSWORD", ""), table, context),
                             table,
                             -1);
-            case "kurrentdb" -> run(new KurrentDbSource(file), "KurrentDB", -1);
+            case "kurrentdb" -> run(new KurrentDbSource(file, isComplete), "KurrentDB", -1);
             default ->
                     throw usage(
                             "--from must be axon-jdbc, kurrentdb, cloudevents or export-96c591a: '"
@@ -200,17 +211,18 @@ public final class ImportCommand extends ClientCommand {
             throws IOException, InterruptedException {
         Terminal terminal = terminal();
         long started = System.nanoTime();
-        // Streams of KurrentDB have always begun at version 0 here.
+        // Without --complete, streams of KurrentDB begin at version 0.
         Importer.Settings settings =
                 new Importer.Settings(
                         batch,
                         server.timeout,
                         dryRun,
-                        !renumbers && !(source instanceof KurrentDbSource),
+                        isComplete || (!renumbers && !(source instanceof KurrentDbSource)),
                         (isExact || (source instanceof KurrentDbSource && !isUnordered)) && !dryRun,
                         isExact);
         Importer.Result result;
         ImportCheck check;
+        KurrentDbSubscribers subscribers = null;
         try (source;
                 RidgelineClient client = connect();
                 Progress progress = Progress.start(terminal, !common.json, "events read")) {
@@ -220,9 +232,12 @@ public final class ImportCommand extends ClientCommand {
                             progress.set(
                                     size <= 0 ? -1 : (double) source.takenBytes() / size, events);
             result = new Importer(client, name, settings, source, check, show).run();
+            if (source instanceof KurrentDbSource kurrent && !dryRun) {
+                subscribers = kurrent.subscribers(lastOrdinal(client));
+            }
         }
         result.warnings().forEach(warning -> terminal.warn("IMPORT_DIFFERS", warning));
-        print(result, check, (System.nanoTime() - started) / 1e9, terminal);
+        print(result, check, subscribers, (System.nanoTime() - started) / 1e9, terminal);
         CommandTally tally = result.tally();
         if (!tally.isComplete()) {
             terminal.flush();
@@ -233,9 +248,16 @@ public final class ImportCommand extends ClientCommand {
         }
     }
 
+    private static @Nullable Long lastOrdinal(RidgelineClient client) {
+        try (Stream<RecordedEvent> last = client.read(Source.all()).backward().limit(1).stream()) {
+            return last.findFirst().map(RecordedEvent::ordinal).orElse(null);
+        }
+    }
+
     private void print(
             Importer.Result result,
             @Nullable ImportCheck check,
+            @Nullable KurrentDbSubscribers subscribers,
             double seconds,
             Terminal terminal) {
         if (common.json) {
@@ -249,6 +271,9 @@ public final class ImportCommand extends ClientCommand {
             if (check != null) {
                 fields.put("verified", check.events());
                 fields.put("checksum", check.checksum());
+            }
+            if (subscribers != null) {
+                fields.put("subscribers", subscribers.json());
             }
             fields.put("seconds", Math.round(seconds * 1_000) / 1_000.0);
             fields.putAll(result.tally().fields());
@@ -282,6 +307,9 @@ public final class ImportCommand extends ClientCommand {
                             + "%,d of %,d events are equal in the source and the cluster"
                                     .formatted(check.events(), result.tally().done())
                             + style.dim("  SHA-256 " + check.checksum()));
+        }
+        if (subscribers != null) {
+            subscribers.print(terminal);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.kurrent.dbclient.KurrentDBClient;
 import io.kurrent.dbclient.KurrentDBConnectionString;
+import io.kurrent.dbclient.KurrentDBPersistentSubscriptionsClient;
 import io.kurrent.dbclient.Position;
 import io.kurrent.dbclient.ReadAllOptions;
 import io.kurrent.dbclient.ReadStreamOptions;
@@ -13,15 +14,22 @@ import io.kurrent.dbclient.StreamNotFoundException;
 import io.ridgeline.admin.input.EventSource;
 import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.admin.input.RepeatedLineCounter;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.EventData;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -31,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// Reads the events that a KurrentDB server has at the start, without system events and links.
 ///
 /// The stream `$all` still contains deleted and expired events until they are scavenged. They are
-/// left out, by asking where each stream begins.
+/// left out, by asking where each stream begins. A complete import also gets the metadata of
+/// streams, and at last a line for each stream that has no events left.
 public final class KurrentDbSource implements EventSource {
     private static final int PAGE_EVENTS = 128;
     private static final int CACHED_STREAMS_MAX = 100_000;
@@ -39,7 +48,20 @@ public final class KurrentDbSource implements EventSource {
     private static final Metadata.Key<String> EXCEPTION =
             Metadata.Key.of("exception", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final int CATEGORIES_MAX = 10_000;
+    private static final String TOMBSTONE_TYPE = "$streamDeleted";
+
     private final KurrentDBClient client;
+    private final boolean isComplete;
+
+    /// The last revisions of the streams that have no events left; -1 if only a tombstone is known.
+    private final SequencedMap<String, Long> emptyStreams = new LinkedHashMap<>();
+
+    private final Set<String> tombstones = new HashSet<>();
+
+    /// The revisions that the last links will have here, by the names of their streams.
+    private final Map<String, Long> categories = new TreeMap<>();
+
     private final Deque<RecordedEvent> page = new ArrayDeque<>();
     private final Map<String, CompletableFuture<Long>> firstRevisions = new HashMap<>();
     private @Nullable Position end;
@@ -51,9 +73,14 @@ public final class KurrentDbSource implements EventSource {
     private long events;
     private final RepeatedLineCounter ids = RepeatedLineCounter.withinHeap();
     private long repeatedIds;
+    private long metadataWithLimits;
+    private long metadataWithAcls;
+    private boolean hasFurtherCategories;
 
     /// @param url a connection string of KurrentDB
-    public KurrentDbSource(String url) throws IOException {
+    /// @param isComplete whether to bring metadata, tombstones and the revisions of deleted events
+    public KurrentDbSource(String url, boolean isComplete) throws IOException {
+        this.isComplete = isComplete;
         try {
             client = KurrentDBClient.create(KurrentDBConnectionString.parseOrThrow(url));
         } catch (RuntimeException _) {
@@ -69,11 +96,73 @@ public final class KurrentDbSource implements EventSource {
             RecordedEvent event = page.poll();
             if (event == null) {
                 readPage();
-            } else if (event.getRevision() >= await(firstRevision(event.getStreamId()))) {
+                continue;
+            }
+            String stream = event.getStreamId();
+            long first = await(firstRevision(stream));
+            if (event.getEventType().equals(TOMBSTONE_TYPE)) {
+                tombstones.add(stream);
+                emptyStreams.putIfAbsent(stream, -1L);
+            } else if (event.getRevision() >= first) {
+                if (isComplete) {
+                    countLinks(
+                            stream,
+                            ids.countAndAdd(stream, "any id") == 0 ? event.getRevision() + 1 : 1);
+                }
                 return toInput(event);
+            } else if (isComplete && first == Long.MAX_VALUE && !isMetadata(stream)) {
+                emptyStreams.put(stream, event.getRevision());
             }
         }
-        return null;
+        return emptyStreams.isEmpty() ? null : toEnd(emptyStreams.pollFirstEntry());
+    }
+
+    private InputEvent toEnd(Map.Entry<String, Long> empty) {
+        String stream = empty.getKey();
+        countLinks(stream, empty.getValue() + 1);
+        String type = tombstones.contains(stream) ? InputEvent.TOMBSTONE : InputEvent.TRIMMED;
+        return new InputEvent(
+                ++events, stream, stream, EventData.json(type, "{}"), empty.getValue());
+    }
+
+    private static boolean isMetadata(String stream) {
+        return stream.startsWith(ReservedNames.METADATA_PREFIX);
+    }
+
+    private static String subjectOf(String stream) {
+        return isMetadata(stream)
+                ? stream.substring(ReservedNames.METADATA_PREFIX.length())
+                : stream;
+    }
+
+    /// The deleted events whose revisions are kept have links, too.
+    private void countLinks(String stream, long links) {
+        int hyphen = stream.indexOf('-');
+        if (hyphen > 0 && links > 0 && !isMetadata(stream)) {
+            String name = "$ce-" + stream.substring(0, hyphen);
+            if (categories.size() < CATEGORIES_MAX || categories.containsKey(name)) {
+                categories.put(name, categories.getOrDefault(name, -1L) + links);
+            } else {
+                hasFurtherCategories = true;
+            }
+        }
+    }
+
+    /// {@return where subscribers continue, once all events were read}
+    ///
+    /// @param position that of the newest event in Ridgeline; null if there is none
+    KurrentDbSubscribers subscribers(@Nullable Long position) {
+        List<String> persistent;
+        try {
+            persistent =
+                    await(KurrentDBPersistentSubscriptionsClient.from(client).listAll()).stream()
+                            .map(each -> each.getEventSource() + "::" + each.getGroupName())
+                            .sorted()
+                            .toList();
+        } catch (IOException _) {
+            persistent = null;
+        }
+        return new KurrentDbSubscribers(position, categories, persistent);
     }
 
     /// KurrentDB drops a repeated id only in quick succession, so a stream can have one twice.
@@ -98,16 +187,38 @@ public final class KurrentDbSource implements EventSource {
                                                     .getBytes(StandardCharsets.UTF_8)))
                             .withTag("kurrentdb-id", id);
         }
-        return new InputEvent(++events, stream, stream, event, source.getRevision());
+        if (isMetadata(stream)) {
+            String metadata = new String(source.getEventData(), StandardCharsets.UTF_8);
+            metadataWithLimits += metadata.contains("\"$max") ? 1 : 0;
+            metadataWithAcls += metadata.contains("\"$acl\"") ? 1 : 0;
+        }
+        return new InputEvent(++events, subjectOf(stream), stream, event, source.getRevision());
     }
 
     @Override
     public List<String> warnings() {
-        return repeatedIds == 0
-                ? List.of()
-                : List.of(
-                        "%,d events repeat an id of their stream; they have a new one, and the original in the tag kurrentdb-id"
-                                .formatted(repeatedIds));
+        List<String> warnings = new ArrayList<>();
+        if (repeatedIds > 0) {
+            warnings.add(
+                    "%,d events repeat an id of their stream; they have a new one, and the original in the tag kurrentdb-id"
+                            .formatted(repeatedIds));
+        }
+        if (metadataWithLimits > 0) {
+            warnings.add(
+                    "the metadata of %,d streams has $maxAge or $maxCount, which delete nothing here until you enforce them; see docs/operating/retention.md"
+                            .formatted(metadataWithLimits));
+        }
+        if (metadataWithAcls > 0) {
+            warnings.add(
+                    "the metadata of %,d streams has an $acl, which protects nothing here, and which a later change of that metadata must leave out; limit users with 'ridgeline user'"
+                            .formatted(metadataWithAcls));
+        }
+        if (hasFurtherCategories) {
+            warnings.add(
+                    "only the first %,d categories are counted; for another one, read the last link of its stream"
+                            .formatted(CATEGORIES_MAX));
+        }
+        return warnings;
     }
 
     private void readPage() throws IOException {
@@ -126,14 +237,24 @@ public final class KurrentDbSource implements EventSource {
         next = found.size() > PAGE_EVENTS ? found.getLast().getPosition() : null;
         isExhausted = next == null || next.compareTo(end) > 0;
         for (RecordedEvent event : found.subList(0, Math.min(PAGE_EVENTS, found.size()))) {
-            if (event.getPosition().compareTo(end) <= 0
-                    && !event.getStreamId().startsWith("$")
-                    && !event.getEventType().startsWith("$")) {
+            if (event.getPosition().compareTo(end) <= 0 && isWanted(event)) {
                 page.add(event);
                 // The lookups of a page run at the same time.
                 var _ = firstRevision(event.getStreamId());
             }
         }
+    }
+
+    private boolean isWanted(RecordedEvent event) {
+        String stream = event.getStreamId();
+        String type = event.getEventType();
+        if (subjectOf(stream).startsWith(ReservedNames.PREFIX)) {
+            return false;
+        } else if (isMetadata(stream)) {
+            return isComplete && type.equals(ReservedNames.METADATA_TYPE);
+        }
+        return !type.startsWith(ReservedNames.PREFIX)
+                || (isComplete && type.equals(TOMBSTONE_TYPE));
     }
 
     private List<RecordedEvent> read(ReadAllOptions options) throws IOException {

@@ -197,10 +197,18 @@ final class VersionKeeper implements AutoCloseable {
                 if (range.firstVersion() < first.version()
                         && isPlaceholder(name, first.version() - 1)) {
                     fill(name, first.version(), first.version());
+                } else if (client.get(first.event().id(), name.partitionKey())
+                        .filter(stored -> stored.version() < first.version())
+                        .isPresent()) {
+                    // An earlier import has not kept the versions.
+                    renumbered.add(name);
                 }
             } else if (range.count() > 0 && !isPlaceholder(name, next - 1)) {
                 if (client.get(first.event().id(), name.partitionKey()).isEmpty()) {
-                    throw refusal(first, "it has other events here, up to version " + (next - 1));
+                    throw refusal(
+                            first,
+                            "it has other events here, up to version %d; if the source has deleted them since an earlier import, trim them here, too, and import again"
+                                    .formatted(next - 1));
                 }
                 renumbered.add(name);
             } else if (first.version() - next > PLACEHOLDERS_MAX) {

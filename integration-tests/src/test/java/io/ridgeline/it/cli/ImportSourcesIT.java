@@ -124,6 +124,41 @@ class ImportSourcesIT {
     }
 
     @Test
+    void aCompleteImportKeepsRevisionsMetadataAndTombstones() throws IOException {
+        try (FakeKurrentDb source = new FakeKurrentDb()) {
+            Stream.of(
+                            "whole-short",
+                            "whole-short",
+                            "whole-short",
+                            "whole-deleted",
+                            "whole-deleted",
+                            "whole-buried",
+                            "whole-kept")
+                    .forEach(stream -> source.append(stream, "Old", "{}"));
+            source.truncate("whole-short", 2);
+            source.truncate("whole-deleted", Long.MAX_VALUE);
+            source.tombstone("whole-buried");
+            for (int run = 0; run < 2; run++) {
+                JsonNode subscribers =
+                        cli.json("import", "--from", "kurrentdb", "--complete", source.url())
+                                .get("subscribers");
+                assertThat(subscribers.get("categories").toString()).isEqualTo("{\"$ce-whole\":6}");
+                assertThat(subscribers.get("position").asLong())
+                        .isGreaterThanOrEqualTo(events("whole-kept").getLast().ordinal());
+            }
+            assertThat(client.read(Source.stream("whole-short")).stream())
+                    .extracting(RecordedEvent::version)
+                    .containsExactly(2L);
+            assertThat(client.read(Source.stream("$$whole-short")).stream())
+                    .extracting(RecordedEvent::dataText)
+                    .containsExactly("{\"$tb\":2}");
+            assertThat(client.read(Source.stream("whole-deleted")).stream()).isEmpty();
+            assertThat(client.range("whole-deleted", "").lastVersion()).isOne();
+            assertThat(client.isDeleted("whole-buried", "")).isTrue();
+        }
+    }
+
+    @Test
     void anIdThatKurrentDbHasTwiceInAStreamIsReplacedAndKept() throws IOException {
         try (FakeKurrentDb source = new FakeKurrentDb()) {
             UUID id = source.append("twice", "Placed", "1");
