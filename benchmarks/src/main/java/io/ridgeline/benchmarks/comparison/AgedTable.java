@@ -27,6 +27,8 @@ final class AgedTable {
 
     private static final int WARM_LOADS = 20_000;
     private static final Duration LATENCY_TIME = Duration.ofSeconds(15);
+    private static final Duration SETTLED_TIME = Duration.ofSeconds(3);
+    private static final long SETTLED_BYTES_MAX = 1 << 20;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final Path root;
@@ -120,13 +122,26 @@ final class AgedTable {
         row(
                 "| the first erasure of a stream | %.1f s | | %.1f ms |",
                 (System.nanoTime() - began) / 1e9, erasingMillis);
-        long written = node.bytesWritten();
+        long written = settledBytes(node);
         began = System.nanoTime();
         erase(client, 1);
         row(
                 "| a later one | %.1f s | %.1f MB | |%n",
                 (System.nanoTime() - began) / 1e9, (node.bytesWritten() - written) / 1e6);
         return packed;
+    }
+
+    /// {@return the bytes that the node has written, once it has indexed and packed the events of
+    /// the commands}
+    private static long settledBytes(RidgelineCluster node) throws IOException {
+        long before = -SETTLED_BYTES_MAX;
+        long written = node.bytesWritten();
+        while (written - before >= SETTLED_BYTES_MAX) {
+            before = written;
+            Processes.pause(SETTLED_TIME);
+            written = node.bytesWritten();
+        }
+        return written;
     }
 
     private Warm warm(RidgelineClient client) throws IOException {
