@@ -26,8 +26,7 @@ class SingleDefinitionsTest {
 
     private static final Map<String, Set<String>> HOMES =
             Map.of(
-                    // An import reads the system streams of KurrentDB.
-                    "startsWith\\(\"\\$\"\\)|== '\\$'", Set.of("SystemNames", "KurrentDbSource"),
+                    "startsWith\\(\"\\$\"\\)|== '\\$'", Set.of("SystemNames"),
                     "\"\\$\\$\"", Set.of("MetadataStreams", "ReservedNames"),
                     "\"\\$skipped\"", Set.of("HiddenEvents", "ReservedNames"),
                     "endsWith\\(\"\\*\"\\)", Set.of("Prefixes"),

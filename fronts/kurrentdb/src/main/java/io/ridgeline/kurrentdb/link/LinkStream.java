@@ -1,5 +1,6 @@
 package io.ridgeline.kurrentdb.link;
 
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.rank.RankedEvents;
 import io.ridgeline.runtime.refusal.RefusedException;
 import java.util.Optional;
@@ -21,7 +22,7 @@ public record LinkStream(String name, RankedEvents events) {
             return Optional.empty();
         }
         String subject = name.substring(CATEGORY.length());
-        if (subject.isEmpty() || subject.startsWith("$")) {
+        if (subject.isEmpty() || SystemNames.isReserved(subject)) {
             throw RefusedException.invalid(
                     "stream",
                     "\"%s\" must name a category or type that does not begin with \"$\""
