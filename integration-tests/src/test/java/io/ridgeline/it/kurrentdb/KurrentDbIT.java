@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
 import io.kurrent.dbclient.AppendStreamRequest;
 import io.kurrent.dbclient.AppendToStreamOptions;
 import io.kurrent.dbclient.DeleteStreamOptions;
@@ -34,9 +36,11 @@ import io.kurrent.dbclient.WriteResult;
 import io.kurrent.dbclient.WrongExpectedVersionException;
 import io.kurrent.dbclient.proto.streams.StreamsGrpc;
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.AppendReq;
+import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadReq;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import io.ridgeline.it.events.GrpcError;
 import io.ridgeline.it.process.CodeBlock;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.KurrentDbNodeJs;
@@ -266,13 +270,27 @@ class KurrentDbIT {
 
     /// The Python client ignores the status of an error with details that it does not know.
     @Test
-    void errorsHaveTheirCodeButNoDetails() {
-        assertThatThrownBy(() -> revisions("$settings"))
-                .extracting(Status::trailersFromThrowable)
-                .satisfies(trailers ->
-                        assertThat(trailers.keys())
-                                .contains("ridgeline-error")
-                                .doesNotContain("grpc-status-details-bin"));
+    void onlyErrorsForPythonLackOurDetails() {
+        for (String agent : List.of("grpc-python/1.78", "other")) {
+            ManagedChannel channel =
+                    NettyChannelBuilder.forAddress("127.0.0.1", node.port())
+                            .usePlaintext()
+                            .userAgent(agent)
+                            .build();
+            try {
+                Throwable error =
+                        catchThrowable(() ->
+                                StreamsGrpc.newBlockingStub(channel)
+                                        .read(ReadReq.getDefaultInstance())
+                                        .hasNext());
+                assertThat(Objects.requireNonNull(Status.trailersFromThrowable(error)).keys())
+                        .contains("ridgeline-error");
+                assertThat(GrpcError.of(error).code())
+                        .isEqualTo(agent.equals("other") ? "INVALID_REQUEST" : "");
+            } finally {
+                channel.shutdownNow();
+            }
+        }
     }
 
     @Test

@@ -24,7 +24,7 @@ public final class ClientErrors {
 
     private ClientErrors() {}
 
-    /// {@return the error for a refusal of the store} It keeps the status and Ridgeline's code.
+    /// {@return the error for a refusal of the store} It keeps the status and Ridgeline's details.
     public static StatusRuntimeException of(Refusal refusal) {
         StatusRuntimeException plain = refusal.toException();
         Metadata trailers = Objects.requireNonNull(plain.getTrailers());

@@ -8,15 +8,19 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import java.util.Set;
 
-/// Adapts the errors of all calls of KurrentDB's clients, also those that the node refuses before
-/// this front gets them.
+/// Takes Ridgeline's details out of the errors for KurrentDB's Python client, which would ignore
+/// their status. That includes calls that the node refuses before this front gets them.
 ///
 /// @param services the names of KurrentDB's services
 public record ErrorTrailers(Set<String> services) implements ServerInterceptor {
+    private static final Metadata.Key<String> USER_AGENT =
+            Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
+
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        if (!services.contains(String.valueOf(call.getMethodDescriptor().getServiceName()))) {
+        if (!services.contains(String.valueOf(call.getMethodDescriptor().getServiceName()))
+                || !String.valueOf(headers.get(USER_AGENT)).contains("grpc-python")) {
             return next.startCall(call, headers);
         }
         return next.startCall(
