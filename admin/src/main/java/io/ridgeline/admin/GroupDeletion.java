@@ -26,7 +26,8 @@ public record GroupDeletion(GroupStatus group) implements OperationResult {
                 .formatted(
                         group.name(),
                         GroupText.counted(group.memberCount(), "member"),
-                        GroupText.counted(group.parkedStreams(), "parked stream"));
+                        GroupText.counted(
+                                group.parkedStreams(), "parked " + GroupText.unit(group)));
     }
 
     @Override

@@ -38,7 +38,8 @@ public record GroupReset(GroupStatus before, GroupStart start, OptionalLong even
                         before.name(),
                         events(eventsAfter),
                         events(before.lagEvents()),
-                        GroupText.counted(before.parkedStreams(), "parked stream"));
+                        GroupText.counted(
+                                before.parkedStreams(), "parked " + GroupText.unit(before)));
     }
 
     private static String events(OptionalLong count) {

@@ -1,5 +1,7 @@
 package io.ridgeline.admin;
 
+import io.ridgeline.admin.json.GroupJson;
+import io.ridgeline.client.GroupAffinity;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.Source;
 import java.util.ArrayList;
@@ -48,6 +50,20 @@ public final class GroupText {
     /// {@return the state of a group, such as `no members`}
     public static String state(GroupStatus group) {
         return group.state().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+
+    /// {@return the mode of a group, such as `by-event with affinity stream`}
+    public static String mode(GroupStatus group) {
+        return GroupJson.mode(group)
+                + group.affinity()
+                        .filter(each -> each != GroupAffinity.NONE)
+                        .map(each -> " with affinity " + each.name().toLowerCase(Locale.ROOT))
+                        .orElse("");
+    }
+
+    /// {@return the kind of thing that a group parks: `stream` or `event`}
+    public static String unit(GroupStatus group) {
+        return group.isByEvent() ? "event" : "stream";
     }
 
     /// {@return a number with its noun, such as `2 members`}

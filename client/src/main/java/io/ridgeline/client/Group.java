@@ -1,5 +1,9 @@
 package io.ridgeline.client;
 
+import static io.ridgeline.api.v1.GroupAffinity.GROUP_AFFINITY_ALL;
+import static io.ridgeline.api.v1.GroupAffinity.GROUP_AFFINITY_STREAM;
+import static io.ridgeline.api.v1.GroupAffinity.GROUP_AFFINITY_UNSPECIFIED;
+
 import io.ridgeline.api.v1.AwaitGroupRequest;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
@@ -101,13 +105,32 @@ public final class Group {
     /// Gives each stream to one member at a time, in order. Different streams are handled in
     /// parallel.
     public Group shared() {
-        create.getDefinitionBuilder().setMode(GroupMode.GROUP_MODE_SHARED);
+        create.getDefinitionBuilder().setMode(GroupMode.GROUP_MODE_SHARED).clearAffinity();
+        return this;
+    }
+
+    /// Makes the group a work queue: each event is handled, retried and parked by itself, and holds
+    /// back no other. No order is promised, and even one stream is spread over all members.
+    public Group byEvent() {
+        return byEvent(GroupAffinity.NONE);
+    }
+
+    /// Like [#byEvent()], but keeps some events with one member.
+    public Group byEvent(GroupAffinity affinity) {
+        GroupDefinition.Builder definition =
+                create.getDefinitionBuilder().setMode(GroupMode.GROUP_MODE_BY_EVENT);
+        definition.setAffinity(
+                switch (affinity) {
+                    case NONE -> GROUP_AFFINITY_UNSPECIFIED;
+                    case STREAM -> GROUP_AFFINITY_STREAM;
+                    case ALL -> GROUP_AFFINITY_ALL;
+                });
         return this;
     }
 
     /// Gives all events to one member, in the cluster order. The others stand by.
     public Group exclusive() {
-        create.getDefinitionBuilder().setMode(GroupMode.GROUP_MODE_EXCLUSIVE);
+        create.getDefinitionBuilder().setMode(GroupMode.GROUP_MODE_EXCLUSIVE).clearAffinity();
         return this;
     }
 
@@ -142,9 +165,11 @@ public final class Group {
     /// Sets the number of parked streams at which the group stops. Above 1, an exclusive group
     /// passes failed events, too.
     ///
-    /// @param streams 1 to 1,000; by default 1,000 for a shared group, and 1 for an exclusive one
+    /// @param streams 1 to 1,000; by default 1,000 for a shared group, and 1 for an exclusive one.
+    ///   A group by event counts events, up to its default of 100,000
     public Group parkedMax(int streams) {
-        create.getRetriesBuilder().setParkedMax(within("parkedMax", streams, 1_000));
+
+        create.getRetriesBuilder().setParkedMax(within("parkedMax", streams, 100_000));
         return this;
     }
 
@@ -156,7 +181,8 @@ public final class Group {
         return this;
     }
 
-    /// Sets the number of threads on which this member of a shared group handles different streams.
+    /// Sets the number of threads on which this member handles different streams of a shared group,
+    /// or different events of a group by event.
     ///
     /// @param threads 1 to 256; by default 1
     public Group concurrency(int threads) {
@@ -254,7 +280,7 @@ public final class Group {
 
     /// Waits until the group has handled all events up to a write, also if its filter excludes that
     /// write. Other parked streams do not count, nor in a shared group those that are being
-    /// retried.
+    /// retried. In a group by event, only a parked event of the write itself blocks the wait.
     ///
     /// @param write from [AppendResult#position]; [Position#START] for all events that were
     ///   acknowledged before this call

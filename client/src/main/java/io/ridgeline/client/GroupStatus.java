@@ -67,9 +67,27 @@ public final class GroupStatus {
         return message.getName();
     }
 
-    /// {@return whether it is shared, and not exclusive}
+    /// {@return whether it is shared, and neither exclusive nor by event}
     public boolean isShared() {
         return message.getDefinition().getMode() == GroupMode.GROUP_MODE_SHARED;
+    }
+
+    /// {@return whether it is a [work queue][Group#byEvent]} Its counts of parked and retrying
+    /// streams are then counts of events.
+    public boolean isByEvent() {
+        return message.getDefinition().getMode() == GroupMode.GROUP_MODE_BY_EVENT;
+    }
+
+    /// {@return its affinity; empty unless it is by event, with an affinity that this release
+    /// knows}
+    public Optional<GroupAffinity> affinity() {
+        return switch (message.getDefinition().getAffinity()) {
+            case GROUP_AFFINITY_UNSPECIFIED ->
+                    isByEvent() ? Optional.of(GroupAffinity.NONE) : Optional.empty();
+            case GROUP_AFFINITY_STREAM -> Optional.of(GroupAffinity.STREAM);
+            case GROUP_AFFINITY_ALL -> Optional.of(GroupAffinity.ALL);
+            case UNRECOGNIZED -> Optional.empty();
+        };
     }
 
     /// {@return the stream prefixes of its filter}

@@ -20,6 +20,7 @@ import io.ridgeline.client.internal.UnaryCalls;
 import io.ridgeline.client.internal.Utf8;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 
 /// The commands for consumer groups. Thread-safe.
 ///
@@ -31,9 +32,15 @@ public final class Groups {
 
     /// Some parked streams.
     ///
-    /// @param streams sorted by name
+    /// @param streams sorted by name; events are sorted by ordinal
     /// @param nextPageToken empty on the last page
     public record ParkedPage(List<ParkedStream> streams, String nextPageToken) {}
+
+    /// The result of a retry or a skip.
+    ///
+    /// @param streams as they were parked; of the events of a group by event, the oldest 1,000
+    /// @param events the number of all those events; empty for another group
+    public record Unparked(List<ParkedStream> streams, OptionalInt events) {}
 
     Groups(UnaryCalls calls, Nodes nodes) {
         this.calls = calls;
@@ -112,7 +119,7 @@ public final class Groups {
     /// {@return a page of the parked streams}
     ///
     /// @param pageToken from the page before; empty for the first one
-    /// @param limit at most 1,000, which is also the most that a group can have; 0 for 100
+    /// @param limit at most 1,000, which is also the most streams that a group can park; 0 for 100
     public ParkedPage parked(String group, String pageToken, int limit) {
         ListParkedStreamsResponse page =
                 ask(
@@ -131,7 +138,13 @@ public final class Groups {
     ///
     /// @return the streams as they were parked
     public List<ParkedStream> retry(String group, ParkedSelection streams) {
-        return streams(
+        return retryAndCount(group, streams).streams();
+    }
+
+    /// Like [#retry], but also counts the events of a group by event, which may be too many to
+    /// list.
+    public Unparked retryAndCount(String group, ParkedSelection streams) {
+        return unparked(
                 once(
                         ConsumerGroupsGrpc.getRetryParkedStreamsMethod(),
                         RetryParkedStreamsRequest.newBuilder()
@@ -147,7 +160,12 @@ public final class Groups {
     /// @param dryRun whether to change nothing
     /// @return the streams as they were parked
     public List<ParkedStream> skip(String group, ParkedSelection streams, boolean dryRun) {
-        return streams(
+        return skipAndCount(group, streams, dryRun).streams();
+    }
+
+    /// Like [#skip], but also counts the events of a group by event, which may be too many to list.
+    public Unparked skipAndCount(String group, ParkedSelection streams, boolean dryRun) {
+        return unparked(
                 once(
                         ConsumerGroupsGrpc.getSkipParkedEventsMethod(),
                         SkipParkedEventsRequest.newBuilder()
@@ -158,8 +176,10 @@ public final class Groups {
                         dryRun));
     }
 
-    private static List<ParkedStream> streams(ParkedStreamsChange change) {
-        return change.getStreamsList().stream().map(ParkedStream::new).toList();
+    private static Unparked unparked(ParkedStreamsChange change) {
+        return new Unparked(
+                change.getStreamsList().stream().map(ParkedStream::new).toList(),
+                change.hasEvents() ? OptionalInt.of(change.getEvents()) : OptionalInt.empty());
     }
 
     private <Q, R> R ask(MethodDescriptor<Q, R> method, Q request) {

@@ -15,7 +15,7 @@ public final class ParkedSelection {
         this.message = message.build();
     }
 
-    /// {@return one stream}
+    /// {@return one stream} In a group by event, these are all its parked events.
     ///
     /// @param partitionKey empty unless streams of this name are parked under several keys
     public static ParkedSelection stream(String stream, String partitionKey) {

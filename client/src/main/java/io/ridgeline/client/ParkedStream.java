@@ -3,7 +3,8 @@ package io.ridgeline.client;
 import io.ridgeline.api.forms.Micros;
 import java.time.Instant;
 
-/// A stream of a group with an event that has failed too often. Its later events wait.
+/// A stream of a group with an event that has failed too often. Its later events wait. In a [group
+/// by event][Group#byEvent], only that event is parked.
 public final class ParkedStream {
     private final io.ridgeline.api.v1.ParkedStream message;
 

@@ -60,8 +60,9 @@ public final class GroupMethod {
                 "has concurrency %d, expected 1 to %d"
                         .formatted(group.concurrency(), CONCURRENCY_MAX));
         require(
-                group.concurrency() == 1 || group.mode() == ConsumerGroup.Mode.SHARED,
-                "has concurrency %d, which needs the mode SHARED".formatted(group.concurrency()));
+                group.concurrency() == 1 || group.mode() != ConsumerGroup.Mode.EXCLUSIVE,
+                "has concurrency %d, which needs the mode SHARED or BY_EVENT"
+                        .formatted(group.concurrency()));
         require(
                 group.attempts() >= 0 && group.attempts() <= ATTEMPTS_MAX,
                 "has %d attempts, expected 1 to %d".formatted(group.attempts(), ATTEMPTS_MAX));
@@ -123,10 +124,10 @@ public final class GroupMethod {
                                 group.start() == ConsumerGroup.Start.END
                                         ? GroupStart.END
                                         : GroupStart.START);
-        if (group.mode() == ConsumerGroup.Mode.SHARED) {
-            builder.shared();
-        } else {
-            builder.exclusive();
+        switch (group.mode()) {
+            case EXCLUSIVE -> builder.exclusive();
+            case SHARED -> builder.shared();
+            case BY_EVENT -> builder.byEvent();
         }
         Arrays.stream(group.streamPrefixes()).forEach(builder::streamPrefix);
         Arrays.stream(group.types()).forEach(builder::type);

@@ -4,6 +4,7 @@ import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.ParkedStream;
 import io.ridgeline.client.Source;
 import java.time.Duration;
+import java.util.Locale;
 
 /// The JSON of consumer groups. The names of the fields are part of the public interface.
 public final class GroupJson {
@@ -11,10 +12,10 @@ public final class GroupJson {
 
     /// {@return a group, without the list of its members}
     public static JsonFields summary(GroupStatus group) {
-        return new JsonFields()
-                .put("group", group.name())
-                .put("mode", mode(group))
-                .put("state", group.state())
+        JsonFields json = new JsonFields().put("group", group.name()).put("mode", mode(group));
+        group.affinity()
+                .ifPresent(each -> json.put("affinity", each.name().toLowerCase(Locale.ROOT)));
+        return json.put("state", group.state())
                 .putOrNull("pauseReason", group.pauseReason())
                 .putOrNull("problem", group.problem())
                 .put("selection", selection(group))
@@ -45,8 +46,11 @@ public final class GroupJson {
         return summary(group).put("members", group.members(), GroupJson::of);
     }
 
-    /// {@return `shared` or `exclusive`}
+    /// {@return `shared`, `exclusive` or `by-event`}
     public static String mode(GroupStatus group) {
+        if (group.isByEvent()) {
+            return "by-event";
+        }
         return group.isShared() ? "shared" : "exclusive";
     }
 

@@ -11,6 +11,7 @@ import io.ridgeline.cli.events.SourceOptions;
 import io.ridgeline.cli.output.TerminalText;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Group;
+import io.ridgeline.client.GroupAffinity;
 import io.ridgeline.client.GroupChange;
 import io.ridgeline.client.GroupStart;
 import io.ridgeline.client.GroupStatus;
@@ -43,10 +44,16 @@ final class CreateCommand extends GroupSubcommand {
 
     @Option(
             names = "--mode",
-            paramLabel = "shared|exclusive",
+            paramLabel = "shared|exclusive|by-event",
             description =
-                    "shared: each stream goes to one member at a time. exclusive (default): one member gets all events, in the cluster order.")
+                    "shared: each stream goes to one member at a time. exclusive (default): one member gets all events, in the cluster order. by-event: a work queue, in which each event is handled and parked by itself.")
     @Nullable String mode;
+
+    @Option(
+            names = "--affinity",
+            paramLabel = "none|stream|all",
+            description = "For by-event: the events that stay with one member (none).")
+    @Nullable String affinity;
 
     @Mixin SourceOptions source = new SourceOptions();
 
@@ -101,7 +108,7 @@ final class CreateCommand extends GroupSubcommand {
             names = "--max-parked",
             paramLabel = "N",
             description =
-                    "The parked streams at which the group stops (1000 if it is shared, otherwise 1).")
+                    "The parked streams at which the group stops (1000 if it is shared, otherwise 1). With --mode by-event, the parked events (100000).")
     @Nullable Integer maxParked;
 
     @Override
@@ -155,13 +162,20 @@ final class CreateCommand extends GroupSubcommand {
     }
 
     private void addDefinition(List<Consumer<Group>> settings) {
+        if (affinity != null && !isByEvent()) {
+            throw usage("--affinity needs --mode by-event");
+        }
         if (mode != null) {
             settings.add(
                     switch (mode) {
                         case "shared" -> Group::shared;
                         case "exclusive" -> Group::exclusive;
+                        case "by-event" -> byEvent();
                         default ->
-                                throw usage("--mode must be shared or exclusive: '" + mode + "'");
+                                throw usage(
+                                        "--mode must be shared, exclusive or by-event: '"
+                                                + mode
+                                                + "'");
                     });
         }
         if (spec.commandLine().getParseResult().hasMatchedOption("--partition")) {
@@ -188,13 +202,30 @@ final class CreateCommand extends GroupSubcommand {
         }
     }
 
+    private boolean isByEvent() {
+        return "by-event".equals(mode);
+    }
+
+    private Consumer<Group> byEvent() {
+        GroupAffinity wanted =
+                switch (affinity == null ? "none" : affinity) {
+                    case "none" -> GroupAffinity.NONE;
+                    case "stream" -> GroupAffinity.STREAM;
+                    case "all" -> GroupAffinity.ALL;
+                    default ->
+                            throw usage(
+                                    "--affinity must be none, stream or all: '" + affinity + "'");
+                };
+        return group -> group.byEvent(wanted);
+    }
+
     private void addRetries(List<Consumer<Group>> settings) {
         if (attempts != null) {
             int count = within("--attempts", attempts, 1_000_000);
             settings.add(group -> group.attempts(count));
         }
         if (maxParked != null) {
-            int streams = within("--max-parked", maxParked, 1_000);
+            int streams = within("--max-parked", maxParked, isByEvent() ? 100_000 : 1_000);
             settings.add(group -> group.parkedMax(streams));
         }
         Duration pause = backoff;

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         description = "List the parked streams of a group, with their errors.",
         footer = {
             "",
-            "A stream is parked once an event has failed too often. Its later events wait for 'group retry' or 'group skip'."
+            "A stream is parked once an event has failed too often. Its later events wait for 'group retry' or 'group skip'. A group by event parks single events instead."
         })
 final class ParkedCommand extends GroupSubcommand {
     private static final int STREAMS_MAX = 1_000;

@@ -30,7 +30,7 @@ final class ShowCommand extends GroupSubcommand {
     }
 
     private void printFacts(GroupStatus group) {
-        fact("group", "%s, %s, led by %s".formatted(name, GroupJson.mode(group), group.leader()));
+        fact("group", "%s, %s, led by %s".formatted(name, GroupText.mode(group), group.leader()));
         fact("selects", GroupText.selection(group));
         fact(
                 "state",
@@ -62,10 +62,11 @@ final class ShowCommand extends GroupSubcommand {
                         .formatted(
                                 GroupText.counted(group.attempts(), "attempt"),
                                 ListCommand.duration(group.backoff()),
-                                GroupText.counted(group.parkedMax(), "parked stream")));
+                                GroupText.counted(
+                                        group.parkedMax(), "parked " + GroupText.unit(group))));
         fact(
                 "parked",
-                GroupText.counted(group.parkedStreams(), "stream")
+                GroupText.counted(group.parkedStreams(), GroupText.unit(group))
                         + (group.retryingStreams() == 0
                                 ? ""
                                 : ", and %,d catching up".formatted(group.retryingStreams()))

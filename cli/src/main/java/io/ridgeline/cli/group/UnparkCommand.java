@@ -8,6 +8,7 @@ import io.ridgeline.client.ParkedSelection;
 import io.ridgeline.client.RidgelineClient;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,6 +22,13 @@ abstract class UnparkCommand extends GroupSubcommand {
             paramLabel = "STREAM",
             description = "The parked streams. If one is not parked, nothing changes.")
     List<String> streams = new ArrayList<>();
+
+    @Option(
+            names = "--at-version",
+            paramLabel = "VERSION",
+            description =
+                    "Only the event with this version, of one stream. Otherwise a group by event continues all parked events of each stream.")
+    @Nullable Long version;
 
     @Option(names = "--all", description = "All parked streams.")
     boolean all;
@@ -36,6 +44,12 @@ abstract class UnparkCommand extends GroupSubcommand {
             throw usage("name the streams, or use --all");
         } else if (all && !partitionKey.isEmpty()) {
             throw usage("--partition-key needs the names of streams, not --all");
+        }
+        if (version != null) {
+            if (streams.size() != 1 || version < 0) {
+                throw usage("--at-version needs a version from 0, and exactly one stream");
+            }
+            return ParkedSelection.event(streams.getFirst(), partitionKey, version);
         }
         return streams.stream()
                 .map(each -> ParkedSelection.stream(each, partitionKey))

@@ -8,8 +8,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -138,13 +140,14 @@ public final class GroupCodec {
                     list(range.handled(), out, (ordinal, _) -> out.varint(ordinal));
                 });
         list(assignment.parked(), out, GroupCodec::parked);
-        replays(assignment.replays(), out);
+        replays(assignment.replays(), assignment.settings(), out);
         attempts(assignment.attempts(), out);
     }
 
     private static Assignment assignment(ByteReader in) {
+        GroupSettings settings = settings(in);
         return new Assignment(
-                settings(in),
+                settings,
                 bytes(in),
                 in.flag(),
                 in.zigzag(),
@@ -158,7 +161,7 @@ public final class GroupCodec {
                                         in.zigzag(),
                                         list(in, ByteReader::size))),
                 list(in, GroupCodec::parked),
-                replays(in),
+                replays(settings, in),
                 attempts(in));
     }
 
@@ -198,7 +201,7 @@ public final class GroupCodec {
     }
 
     /// This encoding is stored. Earlier releases end before it.
-    public static void replays(ReplayMarks marks, ByteWriter out) {
+    public static void replays(ReplayMarks marks, GroupSettings settings, ByteWriter out) {
         list(marks.ranges(), out, (ordinal, _) -> out.zigzag(ordinal));
         list(
                 marks.streams().entrySet(),
@@ -207,9 +210,12 @@ public final class GroupCodec {
                     stream(each.getKey(), out);
                     out.zigzag(each.getValue());
                 });
+        if (settings.isByEvent()) {
+            list(marks.unhandled(), out, (ordinal, _) -> out.varint(ordinal));
+        }
     }
 
-    public static ReplayMarks replays(ByteReader in) {
+    public static ReplayMarks replays(GroupSettings settings, ByteReader in) {
         if (in.remaining() == 0) {
             return ReplayMarks.NONE;
         }
@@ -218,12 +224,15 @@ public final class GroupCodec {
         for (int left = in.count(1); left > 0; left--) {
             streams.put(stream(in), in.zigzag());
         }
-        return new ReplayMarks(ranges, streams);
+        return new ReplayMarks(
+                ranges,
+                streams,
+                settings.isByEvent() ? new LinkedHashSet<>(list(in, ByteReader::size)) : Set.of());
     }
 
     /// This encoding is stored.
     public static void settings(GroupSettings settings, ByteWriter out) {
-        flag(settings.isShared(), out);
+        constant(settings.mode(), out);
         out.sized(settings.selection().duplicate());
         out.varint(settings.attempts());
         out.varint(settings.backoffMillis());
@@ -231,7 +240,12 @@ public final class GroupCodec {
     }
 
     public static GroupSettings settings(ByteReader in) {
-        return new GroupSettings(in.flag(), bytes(in), in.small(), in.small(), in.small());
+        return new GroupSettings(
+                constant(in, GroupSettings.Mode.values()),
+                bytes(in),
+                in.small(),
+                in.small(),
+                in.small());
     }
 
     /// This encoding is stored.

@@ -6,24 +6,64 @@ import java.nio.ByteBuffer;
 /// The mode of a group, its events, and its treatment of failures.
 ///
 /// @param selection the source and the filter, which only the runtime understands
-/// @param attempts the number of failures of an event after which its stream is parked
+/// @param attempts the number of failures of an event after which it, or its stream, is parked
 /// @param backoffMillis the pause after the first failure
-/// @param parkedMax the number of parked streams at which the group stops
+/// @param parkedMax the number of parked streams or events at which the group stops
 public record GroupSettings(
-        boolean isShared, ByteBuffer selection, int attempts, int backoffMillis, int parkedMax) {
+        Mode mode, ByteBuffer selection, int attempts, int backoffMillis, int parkedMax) {
     /// The longest pause between two attempts.
     public static final int BACKOFF_MILLIS_MAX = 30_000;
 
     private static final int SHARED_RANGES = 128;
 
-    /// {@return the number of hash ranges, which are the units of assignment}
-    public int ranges() {
-        return isShared ? SHARED_RANGES : 1;
+    /// Divides the ranges by the golden ratio, so that any run of a stream's versions is spread
+    /// evenly over any run of ranges.
+    private static final int VERSION_STRIDE = 79;
+
+    /// The order of the constants is stored.
+    public enum Mode {
+        /// One member gets all events, in the cluster order.
+        EXCLUSIVE,
+        /// Each stream goes to one member, in order.
+        SHARED,
+        /// Each event is answered, retried and parked by itself, and may go to any member (G15).
+        BY_EVENT,
+        /// The same, but each stream stays with one member.
+        BY_EVENT_PINNED,
+        /// The same, but the oldest member gets all events.
+        BY_EVENT_SINGLE
     }
 
-    /// {@return the hash range of a stream} Stored checkpoints depend on this function.
+    /// {@return whether events of different streams may overtake each other}
+    public boolean isShared() {
+        return mode != Mode.EXCLUSIVE;
+    }
+
+    /// {@return whether those of one stream may, too}
+    public boolean isByEvent() {
+        return mode != Mode.EXCLUSIVE && mode != Mode.SHARED;
+    }
+
+    /// {@return whether the events of one stream fall into different ranges}
+    public boolean spreadsStreams() {
+        return mode == Mode.BY_EVENT || mode == Mode.BY_EVENT_SINGLE;
+    }
+
+    /// {@return the number of hash ranges, which are the units of assignment}
+    public int ranges() {
+        return isShared() ? SHARED_RANGES : 1;
+    }
+
+    /// {@return the hash range of an event} Stored checkpoints depend on this function.
+    public int rangeOf(StreamKey stream, long version) {
+        return spreadsStreams()
+                ? (int) ((rangeOf(stream) + VERSION_STRIDE * version) & (SHARED_RANGES - 1))
+                : rangeOf(stream);
+    }
+
+    /// {@return the hash range of a stream, unless streams are spread}
     public int rangeOf(StreamKey stream) {
-        if (!isShared) {
+        if (!isShared()) {
             return 0;
         }
         // The finalizer of MurmurHash3, since names often differ only in their last characters.

@@ -4,6 +4,9 @@ import io.ridgeline.spi.event.StreamKey;
 
 /// A stream with a position of its own, to which the checkpoint of its range does not apply (G6).
 ///
+/// In a group by event, it describes only the event with the ordinal, and `SKIPPING` means that
+/// this event is finished (G16).
+///
 /// @param version the version of the first event that is not handled
 /// @param ordinal all events of the stream below it are handled
 /// @param attempts the number of failures before it was parked
@@ -48,6 +51,12 @@ public record ParkedStream(
     public ParkedStream continued(State next, long inRevision) {
         return new ParkedStream(
                 stream, next, version, ordinal, attempts, "", parkedMicros, inRevision);
+    }
+
+    /// {@return the same state with another revision}
+    public ParkedStream inRevision(long other) {
+        return new ParkedStream(
+                stream, state, version, ordinal, attempts, error, parkedMicros, other);
     }
 
     /// {@return the stream after one of its events was handled}

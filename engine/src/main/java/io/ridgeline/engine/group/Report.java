@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param revision that of the last assignment; 0 before the first one
 /// @param isLeaving whether the member's call has ended
 /// @param ranges all ranges of the member; empty if the leader has confirmed their state
-/// @param parked all parked streams of these ranges; null if the leader has confirmed them
+/// @param parked all parked streams of these ranges; null if the leader has confirmed them. In a
+///   group by event, only the outcomes that it has not confirmed
 /// @param attempts by range, for those of `ranges` that have any
 public record Report(
         Session session,

@@ -1,4 +1,4 @@
-/// The values and messages of consumer groups (rules G1 to G10), which run beside the replication.
+/// The values and messages of consumer groups (rules G1 to G16), which run beside the replication.
 @NullMarked
 package io.ridgeline.engine.group;
 

@@ -115,7 +115,7 @@ abstract class GroupCommandCases {
         Map.ofEntries(
                         Map.entry("create g --partition 0", "ends when it is split"),
                         Map.entry("create g --stream=", "must not be empty"),
-                        Map.entry("create g --mode both", "shared or exclusive"),
+                        Map.entry("create g --mode both", "shared, exclusive or by-event"),
                         Map.entry("create g --attempts 0", "from 1 to"),
                         Map.entry("create g --max-parked 1001", "from 1 to 1000"),
                         Map.entry("create g --backoff 100", "at most 30s"),

@@ -704,7 +704,7 @@ class HttpApiIT {
                 POST /transactions | {'events':[{'stream':'bad','type':'A'}],'conditions':[{'stream':'bad','version':1}]} | conditions[0].version
                 POST /transactions | {'events':[{'stream':'bad','type':'A'}],'conditions':[{'query':[]}]} | needs a partitionKey
                 PUT /streams/bad/metadata | [1] | not an object
-                PUT /groups/bad | {'mode':'any'} | exclusive or shared
+                PUT /groups/bad | {'mode':'any'} | exclusive, shared or by-event
                 PUT /groups/bad | {'filter':{'types':'A'}} | filter.types: is not an array
                 DELETE /streams/bad?keepLast=1&tombstone=true |  | together with keepLast
                 POST /erasures | {'dryRun':true} | exactly one of stream, key, tag, event

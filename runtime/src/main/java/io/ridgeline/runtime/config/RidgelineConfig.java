@@ -256,6 +256,12 @@ public interface RidgelineConfig {
         /// Whether this node serves the clients of KurrentDB.
         @WithDefault("true")
         boolean enabled();
+
+        /// Whether the persistent subscriptions that are created through this node are work queues,
+        /// as in KurrentDB. Otherwise they keep the order of each stream. Existing ones do not
+        /// change.
+        @WithDefault("false")
+        boolean workQueues();
     }
 
     /// The HTTP API.

@@ -27,6 +27,7 @@ import io.ridgeline.api.v1.RetryParkedStreamsRequest;
 import io.ridgeline.api.v1.SkipParkedEventsRequest;
 import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.leader.Group;
+import io.ridgeline.engine.group.leader.GroupLeader;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.CallMemory;
 import io.ridgeline.runtime.call.UnaryResponses;
@@ -189,13 +190,19 @@ public final class GroupService {
 
     private CompletableFuture<LeaderRequest.Answer> sendCreate(
             CreateGroupRequest request, CallAccess caller) {
-        GroupSelection _ = GroupSelection.of(request.getDefinition());
+        GroupSelection wanted = GroupSelection.of(request.getDefinition());
         requireAtMost("retries.attempts", request.getRetries().getAttempts(), ATTEMPTS_MAX);
         requireAtMost(
                 "retries.backoff_millis",
                 request.getRetries().getBackoffMillis(),
                 GroupSettings.BACKOFF_MILLIS_MAX);
-        requireAtMost("retries.parked_max", request.getRetries().getParkedMax(), STREAMS_MAX);
+        // The leader knows the mode, and so the exact limit. One of the last release checks none.
+        requireAtMost(
+                "retries.parked_max",
+                request.getRetries().getParkedMax(),
+                leader.hasFinishedUpgrade() || wanted.isByEvent()
+                        ? GroupLeader.PARKED_EVENTS_MAX
+                        : STREAMS_MAX);
         LeaderRequest create =
                 LeaderRequest.of(
                         Kind.CREATE,
@@ -224,16 +231,21 @@ public final class GroupService {
         return query(request.getGroup(), Kind.GET, request, caller, GroupStatus.parser());
     }
 
-    public CompletableFuture<ListParkedStreamsResponse> listParked(
+    public CompletableFuture<ListParkedStreamsResponse> listParkedWithoutErrors(
             ListParkedStreamsRequest request, CallAccess caller) {
         caller.requireReaderOrOperator("ListParkedStreams");
         requireAtMost("limit", request.getLimit(), STREAMS_MAX);
         return query(
-                        request.getGroup(),
-                        Kind.LIST_PARKED,
-                        request,
-                        caller,
-                        ListParkedStreamsResponse.parser())
+                request.getGroup(),
+                Kind.LIST_PARKED,
+                request,
+                caller,
+                ListParkedStreamsResponse.parser());
+    }
+
+    public CompletableFuture<ListParkedStreamsResponse> listParked(
+            ListParkedStreamsRequest request, CallAccess caller) {
+        return listParkedWithoutErrors(request, caller)
                 .thenCompose(page ->
                         lookUp(() ->
                                 page.toBuilder()
@@ -316,6 +328,7 @@ public final class GroupService {
                         origin.places(),
                         true,
                         Collections.nCopies(settings.ranges(), origin.after()),
+                        Set.of(),
                         Set.of(),
                         0);
         LagSearch.Lag lag =

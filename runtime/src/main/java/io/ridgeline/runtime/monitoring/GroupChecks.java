@@ -1,7 +1,9 @@
 package io.ridgeline.runtime.monitoring;
 
+import io.ridgeline.api.v1.GroupMode;
 import io.ridgeline.api.v1.GroupState;
 import io.ridgeline.api.v1.GroupStatus;
+import io.ridgeline.runtime.group.feed.GroupSelection;
 import io.ridgeline.runtime.group.leader.LeaderLoop;
 import java.time.Duration;
 import java.util.Comparator;
@@ -72,8 +74,15 @@ record GroupChecks(Duration patience) {
     }
 
     private static String parked(GroupStatus group) {
-        return group.getParkedStreams()
-                + (group.getParkedStreams() == 1 ? " parked stream" : " parked streams");
+        boolean isByEvent = group.getDefinition().getMode() == GroupMode.GROUP_MODE_BY_EVENT;
+        String parked =
+                group.getParkedStreams()
+                        + (isByEvent ? " parked event" : " parked stream")
+                        + (group.getParkedStreams() == 1 ? "" : "s");
+        return isByEvent || !group.getDefinition().containsLabels(GroupSelection.KURRENTDB_LABEL)
+                ? parked
+                : parked
+                        + ", whose later events wait; a persistent subscription that is created with ridgeline.kurrentdb.work-queues=true parks single events";
     }
 
     private static String describeStall(GroupStatus group) {

@@ -2,15 +2,18 @@ package io.ridgeline.runtime.retention;
 
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetGroupRequest;
+import io.ridgeline.api.v1.GroupMode;
 import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.api.v1.ListGroupsRequest;
 import io.ridgeline.api.v1.ListGroupsResponse;
 import io.ridgeline.api.v1.ListParkedStreamsRequest;
+import io.ridgeline.api.v1.ListParkedStreamsResponse;
 import io.ridgeline.api.v1.ParkedStream;
 import io.ridgeline.engine.retention.GroupHold;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.group.GroupService;
+import io.ridgeline.runtime.group.feed.GroupSelection;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.StreamKey;
 import java.nio.ByteBuffer;
@@ -26,7 +29,7 @@ import java.util.function.BiFunction;
 
 /// Asks the leader of the consumer groups for the events that they have not handled.
 final class GroupHolds {
-    private static final int PARKED_MAX = 1_000;
+    private static final int PAGE_SIZE = 1_000;
     private static final int TIMEOUT_SECONDS = 10;
 
     private GroupHolds() {}
@@ -61,27 +64,15 @@ final class GroupHolds {
     }
 
     /// A stream that is being retried lies behind the checkpoint at an unknown place, so its group
-    /// then keeps everything that it selects.
+    /// then keeps everything that it selects. Events that are being retried are listed.
     private static GroupHold holdOf(GroupStatus group, GroupService groups) {
-        Map<StreamKey, Long> parked = new HashMap<>();
-        boolean isKnown = group.getRetryingStreams() == 0;
-        if (isKnown && group.getParkedStreams() > 0) {
-            for (ParkedStream each :
-                    ask(
-                                    groups::listParked,
-                                    ListParkedStreamsRequest.newBuilder()
-                                            .setGroup(group.getName())
-                                            .setLimit(PARKED_MAX)
-                                            .build())
-                            .getStreamsList()) {
-                parked.put(
-                        new StreamKey(
-                                each.getPartitionKey().isEmpty()
-                                        ? each.getStream()
-                                        : each.getPartitionKey(),
-                                each.getStream()),
-                        each.getOrdinal());
-            }
+        boolean isByEvent = group.getDefinition().getMode() == GroupMode.GROUP_MODE_BY_EVENT;
+        boolean isKnown = isByEvent || group.getRetryingStreams() == 0;
+        Map<StreamKey, Long> parked =
+                isKnown && group.getParkedStreams() + group.getRetryingStreams() > 0
+                        ? firstParked(group, groups)
+                        : Map.of();
+        if (!isByEvent && isKnown && group.getParkedStreams() > 0) {
             GroupStatus later =
                     ask(
                             groups::get,
@@ -93,9 +84,32 @@ final class GroupHolds {
         }
         return new GroupHold(
                 group.getName(),
-                ByteBuffer.wrap(
-                        group.getDefinition().toBuilder().clearLabels().build().toByteArray()),
+                ByteBuffer.wrap(GroupSelection.eventsAndMode(group.getDefinition()).toByteArray()),
                 isKnown ? group.getCheckpointOrdinal() : -1,
                 parked);
+    }
+
+    /// {@return the ordinal of the first parked event of each stream} A trim cannot pass it.
+    private static Map<StreamKey, Long> firstParked(GroupStatus group, GroupService groups) {
+        Map<StreamKey, Long> parked = new HashMap<>();
+        ListParkedStreamsRequest.Builder request =
+                ListParkedStreamsRequest.newBuilder()
+                        .setGroup(group.getName())
+                        .setLimit(PAGE_SIZE)
+                        .setIncludeRetrying(true);
+        do {
+            ListParkedStreamsResponse page = ask(groups::listParkedWithoutErrors, request.build());
+            for (ParkedStream each : page.getStreamsList()) {
+                parked.putIfAbsent(
+                        new StreamKey(
+                                each.getPartitionKey().isEmpty()
+                                        ? each.getStream()
+                                        : each.getPartitionKey(),
+                                each.getStream()),
+                        each.getOrdinal());
+            }
+            request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty());
+        return parked;
     }
 }

@@ -44,6 +44,11 @@ final class GroupChecker {
         /// The version after the last one that was delivered.
         final Map<StreamKey, Integer> next = new HashMap<>();
 
+        final ByEventChecker byEvent = new ByEventChecker();
+
+        /// The events of a group by event that an operator skips, until that is stored.
+        final List<ParkedStream> skipping = new ArrayList<>();
+
         Run(Application application, long after, Map<StreamKey, BitSet> done) {
             this.application = application;
             this.after = after;
@@ -173,6 +178,11 @@ final class GroupChecker {
                 versions(run.skipped, parked.stream()).set((int) parked.version());
             }
         }
+        noteSkippedEvents(run, group);
+        group.parkedEvents()
+                .all()
+                .values()
+                .forEach(event -> coverage.count("group.storedEvent." + event.state()));
         requireNothingPassed(group);
         for (MemberState member : group.members()) {
             for (Assignment.Range range : group.rangesOf(member)) {
@@ -186,6 +196,37 @@ final class GroupChecker {
                 }
             }
         }
+    }
+
+    /// A command may be lost with its leader, so only the stored state tells.
+    private static void noteSkippedEvents(Run run, Group group) {
+        run.skipping.removeIf(event -> {
+            ParkedStream stored = group.parkedEvents().all().get(event.ordinal());
+            boolean isSkipped =
+                    stored == null
+                            ? group.checkpoint() >= event.ordinal()
+                            : stored.state() == ParkedStream.State.SKIPPING;
+            if (isSkipped) {
+                versions(run.done, event.stream()).set((int) event.version());
+                versions(run.skipped, event.stream()).set((int) event.version());
+            }
+            return isSkipped;
+        });
+    }
+
+    /// {@return all events that are left to handle}
+    private List<Delivered> openEvents(Run run) {
+        List<Delivered> open = new ArrayList<>();
+        for (StreamKey stream :
+                cluster.streams().stream().filter(run.application.filter).toList()) {
+            List<Long> ordinals = cluster.ordinals(stream);
+            for (int version = firstOpen(run, stream, run.after, 0);
+                    version < ordinals.size();
+                    version = versions(run.done, stream).nextClearBit(version + 1)) {
+                open.add(new Delivered(runs.indexOf(run), stream, version, ordinals.get(version)));
+            }
+        }
+        return open;
     }
 
     /// {@return the first version of a stream that is left to handle; it may not exist yet}
@@ -211,11 +252,15 @@ final class GroupChecker {
     /// G2.
     private void requireNothingPassed(Group group) {
         Run run = run(group);
+        if (group.settings().isByEvent()) {
+            run.byEvent.requireNothingPassed(group, openEvents(run));
+            return;
+        }
         Group.Checkpoints checkpoints = group.checkpoints();
         for (StreamKey stream : cluster.streams()) {
             long open = firstOpenOrdinal(run, stream, run.after, 0);
             ParkedStream parked = group.parked().all().get(stream);
-            if (parked == null ? checkpoints.cover(stream, open) : open <= parked.after()) {
+            if (parked == null ? checkpoints.cover(stream, 0, open) : open <= parked.after()) {
                 throw new Violation(
                         "checkpoints pass only handled events",
                         "group %s has passed version %d of %s in stored event %d; parked as %s"
@@ -233,6 +278,10 @@ final class GroupChecker {
     void onAwaitable(Group group) {
         check();
         Run run = run(group);
+        if (group.settings().isByEvent()) {
+            run.byEvent.requireNotAwaitable(group, openEvents(run));
+            return;
+        }
         for (StreamKey stream : cluster.streams()) {
             long open = firstOpenOrdinal(run, stream, run.after, 0);
             ParkedStream parked = group.parked().all().get(stream);
@@ -254,7 +303,12 @@ final class GroupChecker {
         for (Delivered event : events) {
             Run run = runs.get(event.run());
             StreamKey stream = event.stream();
-            if (!inBatch.containsKey(stream)) {
+            boolean isByEvent = run.application.settings.isByEvent();
+            if (isByEvent) {
+                Group group = stored.get(run.application.name);
+                run.byEvent.onDelivered(
+                        session, event, group != null && run.equals(run(group)) ? group : null);
+            } else if (!inBatch.containsKey(stream)) {
                 requireOneOwner(session, batch.generation(), event);
             }
             if (versions(run.skipped, stream).get(event.version())) {
@@ -262,6 +316,9 @@ final class GroupChecker {
             }
             if (event.ordinal() <= batch.replayUntil() && !wasPassed(run.application, event)) {
                 throw new Violation("only passed events are replays", session + " gets " + event);
+            }
+            if (isByEvent) {
+                continue;
             }
             int from = inBatch.getOrDefault(stream, 0);
             long after = run.application.storesPosition ? -1 : run.after;
@@ -323,7 +380,7 @@ final class GroupChecker {
         }
         boolean hasMoved = !before.session().equals(session);
         coverage.count("group.handovers", hasMoved ? 1 : 0);
-        if (before.session().holds(event.stream())) {
+        if (before.session().holds(other -> other.stream().equals(event.stream()))) {
             throw new Violation(
                     "one member has a stream",
                     "%s gets %s, while %s has not answered"
@@ -340,6 +397,13 @@ final class GroupChecker {
     /// An operator skips the failed events of some streams.
     void onSkipping(Group group, List<ParkedStream> streams) {
         streams.forEach(stream -> run(group).skipCommands.add(stream.ordinal()));
+        if (group.settings().isByEvent()) {
+            run(group).skipping.addAll(streams);
+        }
+    }
+
+    void onAffinityChanging(Group group) {
+        run(group).byEvent.onAffinityChanging();
     }
 
     /// A dispatcher gets a valid acknowledgement.
@@ -376,9 +440,16 @@ final class GroupChecker {
                                             0)
                                     != Long.MAX_VALUE
                             || group.parked().all().containsKey(stream)
+                            || group.parkedEvents()
+                                    .unhandledAfter(-1)
+                                    .anyMatch(event -> event.stream().equals(stream))
                             || (ordinals.size() > firstKept(stream)
                                     && run.application.filter.test(stream)
-                                    && !group.checkpoints().cover(stream, ordinals.getLast()));
+                                    && !group.checkpoints()
+                                            .cover(
+                                                    stream,
+                                                    ordinals.size() - 1,
+                                                    ordinals.getLast()));
                 })
                 .toList();
     }

@@ -3,11 +3,7 @@ package io.ridgeline.simulation.group;
 import io.ridgeline.engine.group.Assignment;
 import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.Report;
-import io.ridgeline.engine.group.leader.Group;
 import io.ridgeline.simulation.checker.Violation;
-import io.ridgeline.simulation.network.NetworkProfile;
-import io.ridgeline.simulation.time.SeededRandom;
-import io.ridgeline.simulation.trace.Coverage;
 import io.ridgeline.spi.event.StreamKey;
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -16,26 +12,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Hand-written schedules for one group, on a cluster without replication. Node 0 leads at first.
-/// Each public method is a schedule, needs an instance of its own, and throws a [Violation] if a
-/// promise is broken.
-public final class GroupScripts {
-    private static final long MILLI = 1_000_000;
-    private static final long SECOND = 1_000_000_000;
-    private static final int STREAMS = 48;
-    private static final int ATTEMPTS = 3;
-    private static final int BACKOFF_MILLIS = 200;
-
-    private final SeededRandom random = new SeededRandom(1);
-    private final UnreplicatedCluster cluster = new UnreplicatedCluster(random, STREAMS);
-    private final SimGroups groups =
-            new SimGroups(cluster, NetworkProfile.reliable(MILLI), random, new Coverage());
-    private final StreamKey first = cluster.streams().getFirst();
-
+/// Schedules for one exclusive or shared group. Each public method is a schedule, needs an instance
+/// of its own, and throws a [Violation] if a promise is broken.
+public final class GroupScripts extends ScriptedGroup {
     private Application shared(int parkedMax) {
         return create(new Application("g", settings(true, parkedMax), false, _ -> true));
     }
@@ -46,59 +28,11 @@ public final class GroupScripts {
 
     private static GroupSettings settings(boolean isShared, int parkedMax) {
         return new GroupSettings(
-                isShared, ByteBuffer.allocate(0), ATTEMPTS, BACKOFF_MILLIS, parkedMax);
-    }
-
-    private Application create(Application application) {
-        // A new leader removes no member at first.
-        run(10);
-        groups.command(leader -> groups.create(leader, application));
-        run(0.1);
-        return application;
-    }
-
-    private SimMember join(Application application, int node) {
-        SimMember member = groups.addMember(application, node, 4, 100);
-        run(0.2);
-        return member;
-    }
-
-    private void run(double seconds) {
-        cluster.runUntil(cluster.queue().now() + (long) (seconds * SECOND));
-        groups.checker().check();
-    }
-
-    private void await(String promise, double secondsMax, BooleanSupplier holds) {
-        for (int steps = 0; !holds.getAsBoolean(); steps++) {
-            require(steps < secondsMax * 100, promise, "not within " + secondsMax + " s");
-            run(0.01);
-        }
-    }
-
-    private static void require(boolean holds, String promise, Object found) {
-        if (!holds) {
-            throw new Violation(promise, String.valueOf(found));
-        }
-    }
-
-    private Group stored() {
-        return Objects.requireNonNull(groups.checker().stored("g"));
-    }
-
-    private void awaitEverything() {
-        await(
-                "groups handle every event",
-                30,
-                () -> groups.checker().unfinished(stored()).isEmpty());
-    }
-
-    private void produceRound() {
-        cluster.streams().forEach(cluster::produce);
-    }
-
-    /// Appends to each stream ten times a second.
-    private void produceFor(int seconds) {
-        cluster.queue().repeat(10 * seconds, () -> 100 * MILLI, this::produceRound);
+                isShared ? GroupSettings.Mode.SHARED : GroupSettings.Mode.EXCLUSIVE,
+                ByteBuffer.allocate(0),
+                ATTEMPTS,
+                BACKOFF_MILLIS,
+                parkedMax);
     }
 
     /// A member loses the leader, but not its node or the events.

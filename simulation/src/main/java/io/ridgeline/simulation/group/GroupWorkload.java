@@ -20,10 +20,16 @@ public final class GroupWorkload {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000_000_000;
     private static final int SECONDS_MAX = 90;
+    private static final List<GroupSettings.Mode> BY_EVENT =
+            List.of(
+                    GroupSettings.Mode.BY_EVENT,
+                    GroupSettings.Mode.BY_EVENT_PINNED,
+                    GroupSettings.Mode.BY_EVENT_SINGLE);
 
     private final SimGroups groups;
     private final GroupCluster cluster;
     private final SeededRandom random;
+    private final SeededRandom modes;
     private final List<Application> applications = new ArrayList<>();
     private final List<SimMember> members = new ArrayList<>();
 
@@ -38,6 +44,7 @@ public final class GroupWorkload {
             int events) {
         this.cluster = cluster;
         this.random = random;
+        modes = random.split("modes", 0);
         groups = new SimGroups(cluster, network(random), random.split("groups", 0), coverage);
         groups.beginFaults();
         if (random.chance(0.5)) {
@@ -55,7 +62,12 @@ public final class GroupWorkload {
             ballast.add(
                     new Application(
                             "ballast" + left,
-                            new GroupSettings(false, ByteBuffer.allocate(140_000), 1, 1, 1),
+                            new GroupSettings(
+                                    GroupSettings.Mode.EXCLUSIVE,
+                                    ByteBuffer.allocate(140_000),
+                                    1,
+                                    1,
+                                    1),
                             false,
                             _ -> false));
         }
@@ -139,7 +151,7 @@ public final class GroupWorkload {
                 new Application(
                         name,
                         new GroupSettings(
-                                isShared,
+                                mode(isShared),
                                 ByteBuffer.allocate(0),
                                 random.between(1, 3),
                                 random.between(1, 200),
@@ -161,6 +173,13 @@ public final class GroupWorkload {
                                 : random.logUniform(
                                         MILLI / 10, random.chance(0.02) ? 12 * SECOND : nanosMax);
         return application;
+    }
+
+    private GroupSettings.Mode mode(boolean isShared) {
+        if (!isShared) {
+            return GroupSettings.Mode.EXCLUSIVE;
+        }
+        return modes.chance(0.5) ? GroupSettings.Mode.SHARED : modes.pick(BY_EVENT);
     }
 
     private void createMissing() {
@@ -197,6 +216,10 @@ public final class GroupWorkload {
         Application application = random.pick(applications);
         StreamKey stream = anyStream();
         List<Long> ordinals = cluster.ordinals(stream);
+        if (application.settings.isByEvent() && modes.chance(0.02)) {
+            groups.coverage().count("group.affinityChanges");
+            groups.changeAffinity(application, modes.pick(BY_EVENT));
+        }
         switch (random.between(0, 29)) {
             case 0 -> groups.command(application, group -> group.pause("by an operator"));
             case 1, 2, 3, 4, 5 -> groups.command(application, Group::resume);
@@ -266,7 +289,9 @@ public final class GroupWorkload {
                                 application.name,
                                 application.settings,
                                 streams,
-                                group.parked().all().values());
+                                application.settings.isByEvent()
+                                        ? group.parkedEvents().all().values()
+                                        : group.parked().all().values());
             }
         }
         return "";

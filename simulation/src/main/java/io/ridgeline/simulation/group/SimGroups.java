@@ -2,6 +2,7 @@ package io.ridgeline.simulation.group;
 
 import io.ridgeline.engine.group.Directive;
 import io.ridgeline.engine.group.GroupCodec;
+import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.ParkedStream;
 import io.ridgeline.engine.group.Report;
 import io.ridgeline.engine.group.dispatch.Dispatcher;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The leaders, dispatchers and members of one run, and the network between them.
 final class SimGroups implements SimNetwork.Receiver {
@@ -168,13 +170,15 @@ final class SimGroups implements SimNetwork.Receiver {
         }
     }
 
-    /// Retries or skips some of the parked streams.
+    /// Retries or skips some of the parked streams or events.
     void unpark(Application application, boolean skips, Predicate<ParkedStream> selected) {
         command(
                 application,
                 group -> {
                     List<ParkedStream> streams =
-                            group.parked().all().values().stream()
+                            Stream.concat(
+                                            group.parked().all().values().stream(),
+                                            group.parkedEvents().unhandledAfter(-1))
                                     .filter(ParkedStream::isParked)
                                     .filter(selected)
                                     .toList();
@@ -184,6 +188,23 @@ final class SimGroups implements SimNetwork.Receiver {
                             checker.onSkipping(group, streams);
                         }
                     }
+                });
+    }
+
+    /// Gives a group by event another affinity.
+    void changeAffinity(Application application, GroupSettings.Mode mode) {
+        command(
+                application,
+                group -> {
+                    GroupSettings old = group.settings();
+                    checker.onAffinityChanging(group);
+                    group.setSettings(
+                            new GroupSettings(
+                                    mode,
+                                    old.selection(),
+                                    old.attempts(),
+                                    old.backoffMillis(),
+                                    old.parkedMax()));
                 });
     }
 

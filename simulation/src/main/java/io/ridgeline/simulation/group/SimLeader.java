@@ -214,7 +214,7 @@ final class SimLeader implements GroupLeader.Host {
         @Override
         public boolean accept(
                 StreamKey stream, long version, long ordinal, Supplier<byte[]> payload) {
-            found = searched.cover(stream, ordinal) ? found : Math.min(found, ordinal);
+            found = searched.cover(stream, version, ordinal) ? found : Math.min(found, ordinal);
             return found == Long.MAX_VALUE;
         }
 

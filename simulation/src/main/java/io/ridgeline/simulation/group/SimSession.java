@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One call of a member, and its [Dispatcher] in the process of a node.
@@ -75,15 +76,13 @@ final class SimSession implements Dispatcher.Host {
         return cluster.process(node) == process && !dispatcher.isDone() && !groups.isStopped();
     }
 
-    /// {@return whether the member has an unanswered event of a stream, under a valid assignment}
-    boolean holds(StreamKey stream) {
+    /// {@return whether the member has an unanswered event of some kind, under a valid assignment}
+    boolean holds(Predicate<Delivered> kind) {
         return isRunning()
                 && !isLeaving
                 && member.uses(this)
                 && cluster.queue().now() < leaseEnd
-                && unanswered.values().stream()
-                        .flatMap(List::stream)
-                        .anyMatch(event -> event.stream().equals(stream));
+                && unanswered.values().stream().flatMap(List::stream).anyMatch(kind);
     }
 
     private void poll() {

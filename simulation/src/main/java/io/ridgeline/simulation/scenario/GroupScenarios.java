@@ -1,5 +1,6 @@
 package io.ridgeline.simulation.scenario;
 
+import io.ridgeline.simulation.group.ByEventScripts;
 import io.ridgeline.simulation.group.GroupScripts;
 import java.util.List;
 import java.util.function.Consumer;
@@ -94,17 +95,54 @@ final class GroupScenarios {
                 scenario(
                         "G14: an erasure during the last attempt",
                         scripts -> scripts.eraseFailingEvent(3),
-                        "GROUP_KEEPS_NO_ERASED_ERROR"));
+                        "GROUP_KEEPS_NO_ERASED_ERROR"),
+                byEvent(
+                        "G15: eight members share a stream",
+                        ByEventScripts::spreadOneStream,
+                        "QUEUE_SPREADS_STREAMS"),
+                byEvent(
+                        "G15: events fail within a stream",
+                        ByEventScripts::parkInOneStream,
+                        "QUEUE_DELAYS_ONE_EVENT",
+                        "QUEUE_AWAIT_COVERS_RETRIES"),
+                byEvent(
+                        "G15: the affinity changes",
+                        ByEventScripts::changeAffinityWithOpenEvent,
+                        "QUEUE_AFFINITY_REWINDS"),
+                byEvent(
+                        "G16: the leader fails after a parking",
+                        ByEventScripts::loseLeaderAfterParking,
+                        "QUEUE_STORES_BEFORE_CONFIRMING"),
+                byEvent(
+                        "G16: a member dies behind a parked event",
+                        ByEventScripts::handOverAboveCheckpoint,
+                        "QUEUE_OMITS_PARKED"),
+                byEvent(
+                        "G16: thousands of events are retried",
+                        ByEventScripts::retryThousands,
+                        "QUEUE_REFILLS_RETRIES"),
+                byEvent(
+                        "G13: a reset with a parked event",
+                        ByEventScripts::resetWithParkedEvent,
+                        "QUEUE_REPLAYS_BY_EVENT"));
+    }
+
+    private static Scenario byEvent(String name, Consumer<ByEventScripts> script, String... rules) {
+        return scenario(name, () -> script.accept(new ByEventScripts()), rules);
     }
 
     private static Scenario scenario(String name, Consumer<GroupScripts> script, String... rules) {
+        return scenario(name, () -> script.accept(new GroupScripts()), rules);
+    }
+
+    private static Scenario scenario(String name, Runnable script, String... rules) {
         return new Scenario(
                 name,
                 List.of(rules),
                 new Scenario.Setup(1),
                 driver -> {
                     driver.startAll();
-                    script.accept(new GroupScripts());
+                    script.run();
                 });
     }
 }

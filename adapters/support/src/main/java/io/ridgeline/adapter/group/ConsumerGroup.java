@@ -57,7 +57,9 @@ public @interface ConsumerGroup {
         /// One member gets all events, in the cluster order. The others stand by.
         EXCLUSIVE,
         /// Each stream goes to one member at a time, in order.
-        SHARED
+        SHARED,
+        /// A work queue: each event is handled, retried and parked by itself, in no order.
+        BY_EVENT
     }
 
     /// The place at which a new group begins.

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The parked streams of a member's ranges. The ranges pass their events without keeping them.
 /// After a retry, one feed reads them again, until each stream has *joined* its range (G6).
-final class Backlogs implements EventFeed.Sink {
+final class Backlogs implements Parking, EventFeed.Sink {
     private static final class Backlog {
         final OwnedRange range;
         ParkedStream state;
@@ -51,22 +51,23 @@ final class Backlogs implements EventFeed.Sink {
         this.hasRoom = hasRoom;
     }
 
-    List<ParkedStream> states() {
+    @Override
+    public List<ParkedStream> states() {
         return all.values().stream().map(backlog -> backlog.state).toList();
     }
 
-    /// {@return a number that rises when [#states] changes}
-    long changes() {
+    @Override
+    public long changes() {
         return changes;
     }
 
-    /// {@return the number of streams that wait for an operator}
-    int parkedCount() {
-        return parkedCount;
+    @Override
+    public boolean isFull(int parkedMax) {
+        return parkedCount >= parkedMax;
     }
 
-    /// {@return the ordinal up to which no stream that is catching up needs an event}
-    long caughtUpTo() {
+    @Override
+    public long caughtUpTo() {
         return all.values().stream()
                 .filter(backlog -> !backlog.state.isParked())
                 .mapToLong(backlog -> backlog.state.after())
@@ -74,13 +75,27 @@ final class Backlogs implements EventFeed.Sink {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /// {@return whether some stream has not joined its range}
-    boolean isBehind() {
+    @Override
+    public boolean isBehind() {
         return !behind.isEmpty();
     }
 
+    @Override
+    public void onAssigned(OwnedRange range, ParkedStream state, boolean isNew) {
+        // Otherwise the state here is at least as new.
+        if (isNew) {
+            put(range, state);
+        }
+    }
+
+    @Override
+    public void park(PendingEvent event, ParkedStream state) {
+        queue.drop(other -> other.stream.equals(event.stream));
+        put(event.range, state);
+    }
+
     /// Sets the state of a stream that has no events in the queue.
-    void put(OwnedRange range, ParkedStream state) {
+    private void put(OwnedRange range, ParkedStream state) {
         remove(state.stream());
         Backlog backlog = new Backlog(range, state);
         all.put(state.stream(), backlog);
@@ -102,7 +117,8 @@ final class Backlogs implements EventFeed.Sink {
         changes++;
     }
 
-    void removeAll(OwnedRange range) {
+    @Override
+    public void removeAll(OwnedRange range) {
         all.values().stream()
                 .filter(backlog -> backlog.range.equals(range))
                 .map(backlog -> backlog.state.stream())
@@ -110,13 +126,14 @@ final class Backlogs implements EventFeed.Sink {
                 .forEach(this::remove);
     }
 
-    /// {@return whether the range of a stream must pass an event without delivering it}
-    boolean omits(StreamKey stream, long ordinal) {
+    @Override
+    public boolean omits(StreamKey stream, long ordinal) {
         Backlog backlog = all.isEmpty() ? null : all.get(stream);
         return backlog != null && (!backlog.isJoined || ordinal <= backlog.floor);
     }
 
-    void onHandled(PendingEvent event) {
+    @Override
+    public void onHandled(PendingEvent event) {
         Backlog backlog = all.isEmpty() ? null : all.get(event.stream);
         if (backlog != null) {
             backlog.state = backlog.state.handled(event.version, event.ordinal);
@@ -124,10 +141,8 @@ final class Backlogs implements EventFeed.Sink {
         }
     }
 
-    /// Reads the events that the ranges have passed.
-    ///
-    /// @return `DRAINED` if all streams have joined their ranges
-    LogMerge.Pause read() {
+    @Override
+    public LogMerge.Pause read() {
         behind.values().removeIf(backlog -> backlog.range.isRevoked);
         joinUpTo(-1);
         if (behind.isEmpty()) {
@@ -191,7 +206,8 @@ final class Backlogs implements EventFeed.Sink {
 
     /// {@return the ordinal that ranges must reach before their joined streams are forgotten; −1
     /// for none}
-    long goal() {
+    @Override
+    public long goal() {
         long goal = -1;
         for (Backlog backlog : joined) {
             goal = Math.max(goal, backlog.floor);
@@ -200,7 +216,8 @@ final class Backlogs implements EventFeed.Sink {
     }
 
     /// Lets ranges reach that ordinal although they have no event there, as after a trim.
-    void onReached(OwnedRange.Cursor cursor, long reached) {
+    @Override
+    public void onReached(OwnedRange.Cursor cursor, long reached) {
         for (Backlog backlog : joined) {
             if (cursor.equals(backlog.range.cursor)
                     && backlog.floor <= reached
@@ -212,9 +229,8 @@ final class Backlogs implements EventFeed.Sink {
     }
 
     /// Forgets the streams that the checkpoints of their ranges describe again.
-    ///
-    /// @param unfinished the streams that have earlier events in the queue
-    void forgetCaughtUp(Set<StreamKey> unfinished) {
+    @Override
+    public void forgetCaughtUp(Set<StreamKey> unfinished) {
         joined.stream()
                 .filter(backlog -> backlog.range.checkpoint >= backlog.floor)
                 .map(backlog -> backlog.state.stream())
@@ -223,7 +239,8 @@ final class Backlogs implements EventFeed.Sink {
                 .forEach(this::remove);
     }
 
-    void close() {
+    @Override
+    public void close() {
         if (feed != null) {
             feed.close();
             feed = null;

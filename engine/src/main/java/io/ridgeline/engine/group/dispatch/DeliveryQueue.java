@@ -1,5 +1,6 @@
 package io.ridgeline.engine.group.dispatch;
 
+import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.spi.event.StreamKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -9,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -16,12 +19,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The events of a member that wait or are in flight. A stream is in at most one batch at a time,
-/// so a member that handles each batch in order keeps the order of each stream (G1).
+/// so a member that handles each batch in order keeps the order of each stream (G1). In a group by
+/// event, no event waits for another (G15).
 final class DeliveryQueue {
     private static final int BATCH_BYTES = 1 << 20;
 
     /// A batch that is not answered yet.
     record InFlight(long generation, long sentAtNanos, List<PendingEvent> events) {}
+
+    private record Delayed(PendingEvent event, long untilNanos) {}
 
     /// The knowledge about events that the queue lacks.
     interface Owner {
@@ -37,6 +43,7 @@ final class DeliveryQueue {
 
     private final Owner owner;
     private final boolean isShared;
+    private final boolean isByEvent;
     private final int batchesMax;
     private final Deque<PendingEvent> waiting = new ArrayDeque<>();
     private final SequencedMap<Long, InFlight> inFlight = new LinkedHashMap<>();
@@ -47,15 +54,23 @@ final class DeliveryQueue {
     /// The streams with a failed event, and the time of its next attempt.
     private final Map<StreamKey, Long> retries = new LinkedHashMap<>();
 
+    /// In a group by event: the failed events, by the time of their next attempt.
+    private final Queue<Delayed> delayed =
+            new PriorityQueue<>((one, other) ->
+                    one.untilNanos == other.untilNanos
+                            ? Long.compare(one.event.ordinal, other.event.ordinal)
+                            : Long.signum(one.untilNanos - other.untilNanos));
+
     private long bytes;
     private long catchUpBytes;
 
     /// Whether the last search found nothing to send, and nothing has changed since.
     private boolean isBlocked;
 
-    DeliveryQueue(Owner owner, boolean isShared, int batchesMax) {
+    DeliveryQueue(Owner owner, GroupSettings settings, int batchesMax) {
         this.owner = owner;
-        this.isShared = isShared;
+        isShared = settings.isShared();
+        isByEvent = settings.isByEvent();
         this.batchesMax = isShared ? batchesMax : 1;
     }
 
@@ -90,6 +105,7 @@ final class DeliveryQueue {
         if (retries.values().removeIf(at -> nowNanos - at >= 0)) {
             isBlocked = false;
         }
+        putBackDue(nowNanos);
         if (isBlocked || inFlight.size() == batchesMax || waiting.isEmpty() || isolated() != null) {
             return List.of();
         }
@@ -102,11 +118,20 @@ final class DeliveryQueue {
         isBlocked = events.isEmpty();
         if (!isBlocked) {
             inFlight.put(id, new InFlight(generation, nowNanos, events));
-            if (batchesMax > 1) {
+            if (batchesMax > 1 && !isByEvent) {
                 events.forEach(event -> busy.add(event.stream));
             }
         }
         return events;
+    }
+
+    private void putBackDue(long nowNanos) {
+        List<PendingEvent> due = new ArrayList<>();
+        while (!delayed.isEmpty() && nowNanos - delayed.element().untilNanos >= 0) {
+            due.add(delayed.remove().event);
+            isBlocked = false;
+        }
+        putBack(due);
     }
 
     private List<PendingEvent> take(int eventsMax) {
@@ -173,15 +198,28 @@ final class DeliveryQueue {
         events.reversed().forEach(waiting::addFirst);
     }
 
-    /// Holds back a stream, or everything in an exclusive group.
-    void delay(StreamKey stream, long untilNanos) {
-        retries.put(stream, untilNanos);
+    /// Holds back the next event: with its stream, or with everything in an exclusive group.
+    void delay(PendingEvent event, long untilNanos) {
+        if (isByEvent) {
+            waiting.remove(event);
+            delayed.add(new Delayed(event, untilNanos));
+        } else {
+            retries.put(event.stream, untilNanos);
+        }
+    }
+
+    /// Forgets the next event.
+    void dropFirst(PendingEvent event) {
+        waiting.remove(event);
+        forget(event);
     }
 
     /// Forgets some of the events that wait.
     void drop(Predicate<PendingEvent> dropped) {
         waiting.stream().filter(dropped).forEach(this::forget);
         waiting.removeIf(dropped);
+        delayed.stream().map(Delayed::event).filter(dropped).forEach(this::forget);
+        delayed.removeIf(each -> dropped.test(each.event));
         isBlocked = false;
     }
 
@@ -190,11 +228,14 @@ final class DeliveryQueue {
         inFlight.values().forEach(batch -> putBack(batch.events()));
         inFlight.clear();
         retries.clear();
+        delayed.forEach(each -> waiting.add(each.event));
+        delayed.clear();
     }
 
     /// Visits all events that are not handled.
     void forEach(Consumer<PendingEvent> action) {
         waiting.forEach(action);
+        delayed.forEach(each -> action.accept(each.event));
         forEachInFlight(action);
     }
 
@@ -213,6 +254,9 @@ final class DeliveryQueue {
 
     /// {@return the time until the next attempt; `Long.MAX_VALUE` if no event has failed}
     long nanosUntilRetry(long nowNanos) {
+        if (!delayed.isEmpty()) {
+            return delayed.element().untilNanos - nowNanos;
+        }
         return retries.values().stream()
                 .mapToLong(at -> at - nowNanos)
                 .min()

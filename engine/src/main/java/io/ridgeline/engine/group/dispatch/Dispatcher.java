@@ -228,6 +228,9 @@ public final class Dispatcher {
             long end = lease.sentAtNanos() + GroupTimings.LEASE_NANOS;
             leaseEndNanos = end - leaseEndNanos > 0 ? end : leaseEndNanos;
             confirmed = Math.max(confirmed, lease.confirmed());
+            if (confirmed >= parkedSequence) {
+                ranges.onParkedConfirmed(reportedParkedChanges);
+            }
             isAnswered |= lease.sentAtNanos() == reportedAtNanos;
         }
     }

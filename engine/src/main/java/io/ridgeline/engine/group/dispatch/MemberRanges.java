@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
     private final boolean storesPosition;
     private final @Nullable OwnedRange[] ranges;
     private final DeliveryQueue queue;
-    private final Backlogs backlogs;
+    private final Parking parking;
     private final RangeReaders readers;
     private GroupSettings settings;
     private ByteBuffer origin = ByteBuffer.allocate(0);
@@ -57,7 +58,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
         this.settings = settings;
         storesPosition = options.storesPosition();
         ranges = new OwnedRange[settings.ranges()];
-        queue = new DeliveryQueue(this, settings.isShared(), options.batches());
+        queue = new DeliveryQueue(this, settings, options.batches());
         // A member's own position also overrides the start of the group.
         Dispatcher.Feeds feeds =
                 (after, streams) ->
@@ -67,8 +68,13 @@ final class MemberRanges implements DeliveryQueue.Owner {
                                 origin,
                                 usesOrigin && owned().noneMatch(range -> range.isResumed));
         // A long backlog leaves most of the queue to the other streams.
-        backlogs = new Backlogs(queue, feeds, () -> queue.catchUpBytes() < queueBytesMax / 4);
-        readers = new RangeReaders(settings, ranges, queue, backlogs, feeds, this::hasRoom);
+        BooleanSupplier hasRoomForRetries = () -> queue.catchUpBytes() < queueBytesMax / 4;
+        parking =
+                settings.isByEvent()
+                        ? new EventParking(queue, feeds, hasRoomForRetries)
+                        : new Backlogs(queue, feeds, hasRoomForRetries);
+        readers =
+                new RangeReaders(() -> this.settings, ranges, queue, parking, feeds, this::hasRoom);
     }
 
     private boolean hasRoom() {
@@ -85,12 +91,17 @@ final class MemberRanges implements DeliveryQueue.Owner {
 
     /// {@return a number that rises when there may be progress to report}
     long changes() {
-        return changes + handled + readers.events() + backlogs.changes();
+        return changes + handled + readers.events() + parking.changes();
     }
 
     /// {@return a number that rises when the parked streams change}
     long parkedChanges() {
-        return backlogs.changes();
+        return parking.changes();
+    }
+
+    /// Notes that the leader has taken the parked streams up to a value of [#parkedChanges].
+    void onParkedConfirmed(long upTo) {
+        parking.onConfirmed(upTo);
     }
 
     Report.Activity activity(long nowNanos) {
@@ -107,6 +118,10 @@ final class MemberRanges implements DeliveryQueue.Owner {
 
     /// @param seenRevision that of the assignment before
     void assign(Assignment assignment, long seenRevision) {
+        if (settings.spreadsStreams() != assignment.settings().spreadsStreams()) {
+            // The leader has voided all ranges, whose events now belong to other ones.
+            owned().forEach(this::drop);
+        }
         settings = assignment.settings();
         origin = assignment.origin();
         usesOrigin = assignment.usesOrigin();
@@ -133,11 +148,11 @@ final class MemberRanges implements DeliveryQueue.Owner {
             }
         }
         for (ParkedStream stream : assignment.parked()) {
-            OwnedRange range = Objects.requireNonNull(ranges[settings.rangeOf(stream.stream())]);
-            // Otherwise the state here is at least as new.
-            if (added.contains(range) || stream.revision() > seenRevision) {
-                backlogs.put(range, stream);
-            }
+            OwnedRange range =
+                    Objects.requireNonNull(
+                            ranges[settings.rangeOf(stream.stream(), stream.version())]);
+            parking.onAssigned(
+                    range, stream, added.contains(range) || stream.revision() > seenRevision);
         }
         readers.closeUnused();
         added.removeIf(range -> range.isRevoked || range.awaitsPosition);
@@ -151,12 +166,16 @@ final class MemberRanges implements DeliveryQueue.Owner {
         kept.forEach(range -> generations[range.index()] = range.generation());
         for (OwnedRange range :
                 owned().filter(each -> each.generation != generations[each.index]).toList()) {
-            revoke(range);
-            range.isDropped = true;
+            drop(range);
             ranges[range.index] = null;
-            backlogs.removeAll(range);
         }
         queue.drop(event -> event.range.isDropped);
+    }
+
+    private void drop(OwnedRange range) {
+        revoke(range);
+        range.isDropped = true;
+        parking.removeAll(range);
     }
 
     private void revoke(OwnedRange range) {
@@ -176,14 +195,14 @@ final class MemberRanges implements DeliveryQueue.Owner {
         if (after.isPresent()) {
             // The checkpoint has passed parked events, but they are no replays.
             long passed =
-                    backlogs.states().stream()
+                    parking.states().stream()
                             .mapToLong(ParkedStream::after)
                             .reduce(range.floor, Math::min);
             replayUntil = Math.max(replayUntil, after.getAsLong() < passed ? passed : -1);
             range.resume(after.getAsLong());
             if (settings.parkedMax() == 1) {
                 // Such a group never passes a failed event, so the position describes all streams.
-                backlogs.removeAll(range);
+                parking.removeAll(range);
             }
             changes++;
         }
@@ -200,28 +219,26 @@ final class MemberRanges implements DeliveryQueue.Owner {
         if (storesPosition && share().needsPosition()) {
             return false;
         }
-        LogMerge.Pause catchUp = backlogs.read();
+        LogMerge.Pause catchUp = parking.read();
         // The ranges stand still for streams that are about to join them, and for the cluster
         // order.
-        if (backlogs.isBehind() && (catchUp != LogMerge.Pause.YIELDED || !settings.isShared())) {
+        if (parking.isBehind() && (catchUp != LogMerge.Pause.YIELDED || !settings.isShared())) {
             return catchUp == LogMerge.Pause.YIELDED;
         }
-        return readers.read() || backlogs.isBehind();
+        return readers.read() || parking.isBehind();
     }
 
     /// {@return whether [#read] would add events that are left}
     boolean wantsEvents() {
-        boolean takesCatchUp = backlogs.isBehind() && queue.catchUpBytes() < queueBytesMax / 4;
+        boolean takesCatchUp = parking.isBehind() && queue.catchUpBytes() < queueBytesMax / 4;
         return takesCatchUp
-                || (readers.hasMore()
-                        && hasRoom()
-                        && (settings.isShared() || !backlogs.isBehind()));
+                || (readers.hasMore() && hasRoom() && (settings.isShared() || !parking.isBehind()));
     }
 
     /// Sends as many batches as the member takes.
     void send(int batchEvents, long nowNanos) {
         // The leader will revoke the ranges, but no event may pass until then (G6, G7).
-        while (backlogs.parkedCount() < settings.parkedMax()) {
+        while (!parking.isFull(settings.parkedMax())) {
             List<PendingEvent> events =
                     queue.send(lastBatch + 1, generation, batchEvents, nowNanos);
             if (events.isEmpty()) {
@@ -242,7 +259,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
 
     @Override
     public long replayUntil(PendingEvent event) {
-        return Math.max(replayUntil, replays.of(event.range.index, event.stream));
+        return Math.max(replayUntil, replays.of(event.range.index, event.stream, event.ordinal));
     }
 
     @Override
@@ -269,7 +286,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
         queue.forget(event);
         if (!event.range.isDropped) {
             event.range.attempts.forget(event.ordinal);
-            backlogs.onHandled(event);
+            parking.onHandled(event);
             if (settings.isShared()) {
                 event.range.onHandled(event.ordinal);
             }
@@ -307,13 +324,12 @@ final class MemberRanges implements DeliveryQueue.Owner {
         // The error of an erased event may quote it, and must not be stored (G14).
         if ((count < settings.attempts() && !parks)
                 || host.isErased(event.stream, event.version, event.ordinal)) {
-            queue.delay(event.stream, nowNanos + settings.backoffNanos(count));
+            queue.delay(event, nowNanos + settings.backoffNanos(count));
             return;
         }
         event.range.attempts.forget(event.ordinal);
-        queue.drop(other -> other.stream.equals(event.stream));
-        backlogs.put(
-                event.range,
+        parking.park(
+                event,
                 new ParkedStream(
                         event.stream,
                         ParkedStream.State.PARKED,
@@ -364,7 +380,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
     void releaseAll() {
         owned().forEach(this::revoke);
         readers.closeUnused();
-        backlogs.close();
+        parking.close();
         queue.abandon();
         releaseDrained();
     }
@@ -381,19 +397,19 @@ final class MemberRanges implements DeliveryQueue.Owner {
                 catchingUp.add(event.stream);
             } else {
                 event.range.checkpoint = Math.min(event.range.checkpoint, event.ordinal - 1);
-                if (!event.range.attempts.isFailing(event.stream)) {
+                if (settings.isByEvent() || !event.range.attempts.isFailing(event.stream)) {
                     event.range.clearUpTo = Math.min(event.range.clearUpTo, event.ordinal - 1);
                 }
             }
         });
-        backlogs.forgetCaughtUp(catchingUp);
+        parking.forgetCaughtUp(catchingUp);
         return owned().map(OwnedRange::report).toList();
     }
 
     /// {@return the attempts by range, as of the last [#progress]}
     Map<Integer, Attempts> attempts() {
         Map<Integer, Attempts> all = new TreeMap<>();
-        long caughtUpTo = backlogs.caughtUpTo();
+        long caughtUpTo = parking.caughtUpTo();
         owned().forEach(range -> {
             range.attempts.forgetUpTo(Math.min(range.checkpoint, caughtUpTo));
             Attempts attempts = range.attempts.report(range.clearUpTo);
@@ -405,6 +421,6 @@ final class MemberRanges implements DeliveryQueue.Owner {
     }
 
     List<ParkedStream> parked() {
-        return backlogs.states();
+        return parking.states();
     }
 }

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class RangeReaders {
     private static final int READERS_MAX = 4;
 
-    private final GroupSettings settings;
+    private final Supplier<GroupSettings> settings;
     private final @Nullable OwnedRange[] ranges;
     private final DeliveryQueue queue;
-    private final Backlogs backlogs;
+    private final Parking parking;
     private final Dispatcher.Feeds feeds;
     private final BooleanSupplier hasRoom;
     private final List<Reader> readers = new ArrayList<>();
@@ -32,18 +32,19 @@ final class RangeReaders {
     private int turn;
     private boolean hasMore;
 
+    /// @param settings the present ones, since the affinity can change
     /// @param ranges the member's ranges by index, which the caller changes
     RangeReaders(
-            GroupSettings settings,
+            Supplier<GroupSettings> settings,
             @Nullable OwnedRange[] ranges,
             DeliveryQueue queue,
-            Backlogs backlogs,
+            Parking parking,
             Dispatcher.Feeds feeds,
             BooleanSupplier hasRoom) {
         this.settings = settings;
         this.ranges = ranges;
         this.queue = queue;
-        this.backlogs = backlogs;
+        this.parking = parking;
         this.feeds = feeds;
         this.hasRoom = hasRoom;
     }
@@ -110,9 +111,9 @@ final class RangeReaders {
         }
 
         boolean read() {
-            LogMerge.Pause pause = feed.read(this, backlogs.goal());
+            LogMerge.Pause pause = feed.read(this, parking.goal());
             takeOverUpTo(feed.reached());
-            backlogs.onReached(cursor, feed.reached());
+            parking.onReached(cursor, feed.reached());
             return pause == LogMerge.Pause.YIELDED;
         }
 
@@ -122,12 +123,12 @@ final class RangeReaders {
             takeOverUpTo(ordinal - 1);
             cursor.position = ordinal;
             events++;
-            OwnedRange range = ranges[settings.rangeOf(stream)];
+            OwnedRange range = ranges[settings.get().rangeOf(stream, version)];
             if (range != null
                     && cursor.equals(range.cursor)
                     && ordinal > range.floor
                     && !range.omits(ordinal)
-                    && !backlogs.omits(stream, ordinal)) {
+                    && !parking.omits(stream, ordinal)) {
                 queue.add(new PendingEvent(range, stream, version, ordinal, payload.get(), false));
                 return hasRoom.getAsBoolean();
             }

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,9 @@ public final class Group {
         /// The members or their assignments have changed, which must be stored at once.
         void onRevised(Group group);
 
+        /// Other state has changed that must be stored at once.
+        void onUrgentProgress(Group group);
+
         /// The progress has changed.
         ///
         /// @param isWorthStoring whether the next checkpoint should include it
@@ -41,10 +45,14 @@ public final class Group {
     /// Older skips are forgotten. A member whose position is below them gets these events again.
     private static final int SKIPPED_MAX = 256;
 
+    /// The number of events to retry in one assignment.
+    private static final int RETRIES_ASSIGNED_MAX = 1_000;
+
     private final Context context;
     private final String name;
     private final long id;
     private final ParkedStreams parked = new ParkedStreams();
+    private final ParkedEvents parkedEvents = new ParkedEvents();
     final List<HashRange> ranges;
 
     /// By session, the oldest first.
@@ -69,6 +77,9 @@ public final class Group {
 
     int rewinds;
 
+    /// The retries of events that have ended in this revision. A new leader does not know them.
+    private int endedRetries = RETRIES_ASSIGNED_MAX;
+
     /// The last search that has left out failing streams, and the ordinal up to which it has found
     /// nothing.
     private @Nullable Checkpoints searchedAround;
@@ -80,16 +91,20 @@ public final class Group {
     /// @param usesOrigin false if a member's own position has replaced the origin
     /// @param after the checkpoint of each range
     /// @param ignored streams whose events all count as covered
+    /// @param passed in a group by event, later ordinals that are handled or parked
     public record Checkpoints(
             GroupSettings settings,
             ByteBuffer origin,
             boolean usesOrigin,
             List<Long> after,
             Set<StreamKey> ignored,
+            Set<Long> passed,
             int rewinds) {
         /// {@return whether an event is at or below the checkpoint of its range}
-        public boolean cover(StreamKey stream, long ordinal) {
-            return ordinal <= after.get(settings.rangeOf(stream)) || ignored.contains(stream);
+        public boolean cover(StreamKey stream, long version, long ordinal) {
+            return ordinal <= after.get(settings.rangeOf(stream, version))
+                    || ignored.contains(stream)
+                    || passed.contains(ordinal);
         }
 
         /// {@return the lowest checkpoint}
@@ -124,6 +139,20 @@ public final class Group {
         return parked;
     }
 
+    public ParkedEvents parkedEvents() {
+        return parkedEvents;
+    }
+
+    /// {@return the number of streams, or of events, that wait for an operator}
+    public int parkedCount() {
+        return parked.parkedCount() + parkedEvents.parkedCount();
+    }
+
+    /// {@return the number of streams, or of events, that an operator has had retried}
+    public int retryingCount() {
+        return parked.all().size() - parked.parkedCount() + parkedEvents.retryingCount();
+    }
+
     /// {@return the members, the oldest first}
     public Collection<MemberState> members() {
         return Collections.unmodifiableCollection(members.values());
@@ -136,7 +165,7 @@ public final class Group {
 
     /// {@return whether it has as many parked streams as it may (G7)}
     public boolean isStopped() {
-        return parked.parkedCount() >= settings.parkedMax();
+        return parkedCount() >= settings.parkedMax();
     }
 
     /// {@return the number of events that were handled in this term}
@@ -170,11 +199,24 @@ public final class Group {
                 usesOrigin,
                 ranges.stream().map(range -> range.after).toList(),
                 Set.of(),
+                passedEvents(),
                 rewinds);
+    }
+
+    private Set<Long> passedEvents() {
+        if (!settings.isByEvent()) {
+            return Set.of();
+        }
+        Set<Long> passed = new HashSet<>(parkedEvents.all().tailMap(checkpoint(), false).keySet());
+        ranges.forEach(range -> passed.addAll(range.handled));
+        return passed;
     }
 
     /// {@return the checkpoints without the streams that wait for another attempt}
     public Checkpoints checkpointsAroundFailures() {
+        if (settings.isByEvent()) {
+            return checkpoints();
+        }
         return new Checkpoints(
                 settings,
                 origin,
@@ -184,6 +226,7 @@ public final class Group {
                         .flatMap(range -> range.attempts.failures().stream())
                         .map(Attempts.Failure::stream)
                         .collect(Collectors.toSet()),
+                Set.of(),
                 rewinds);
     }
 
@@ -201,6 +244,12 @@ public final class Group {
 
     /// {@return the ranges that a member has not released}
     public List<Assignment.Range> rangesOf(MemberState member) {
+        return rangesOf(member, Map.of());
+    }
+
+    /// @param omitted further events to leave out
+    private List<Assignment.Range> rangesOf(
+            MemberState member, Map<HashRange, List<Long>> omitted) {
         List<Assignment.Range> owned = new ArrayList<>();
         for (int index = 0; index < ranges.size(); index++) {
             HashRange range = ranges.get(index);
@@ -211,7 +260,11 @@ public final class Group {
                                 range.generation,
                                 range.hold != HashRange.Hold.HELD,
                                 range.after,
-                                Stream.concat(range.handled.stream(), skipped.stream())
+                                Stream.of(
+                                                range.handled,
+                                                skipped,
+                                                omitted.getOrDefault(range, List.of()))
+                                        .flatMap(List::stream)
                                         .distinct()
                                         .toList()));
             }
@@ -225,22 +278,55 @@ public final class Group {
                 origin,
                 usesOrigin,
                 replayUntil,
-                rangesOf(member),
-                parked.all().values().stream()
-                        .filter(each -> rangeOf(each).owner == member.session)
-                        .toList(),
+                rangesOf(member, parkedAboveCheckpoints()),
+                parkedOf(member),
                 replays,
                 attempts(range -> range.owner == member.session));
     }
 
+    private Map<HashRange, List<Long>> parkedAboveCheckpoints() {
+        return parkedEvents.all().tailMap(checkpoint(), false).values().stream()
+                .filter(event -> event.ordinal() > rangeOf(event).after)
+                .collect(
+                        Collectors.groupingBy(
+                                this::rangeOf,
+                                Collectors.mapping(ParkedStream::ordinal, Collectors.toList())));
+    }
+
+    private List<ParkedStream> parkedOf(MemberState member) {
+        if (!settings.isByEvent()) {
+            return parked.all().values().stream()
+                    .filter(each -> rangeOf(each).owner == member.session)
+                    .toList();
+        }
+        return parkedEvents
+                .retrying()
+                .filter(each -> {
+                    HashRange range = rangeOf(each);
+                    return range.owner == member.session && range.hold == HashRange.Hold.HELD;
+                })
+                .limit(RETRIES_ASSIGNED_MAX)
+                .toList();
+    }
+
+    void onRetryEnded() {
+        endedRetries++;
+    }
+
+    /// {@return whether members may soon run out of events to retry, although more are left}
+    boolean needsFurtherRetries() {
+        return endedRetries >= RETRIES_ASSIGNED_MAX / 2 && parkedEvents.retryingCount() > 0;
+    }
+
     HashRange rangeOf(ParkedStream stream) {
-        return ranges.get(settings.rangeOf(stream.stream()));
+        return ranges.get(settings.rangeOf(stream.stream(), stream.version()));
     }
 
     /// {@return whether all events up to an ordinal are handled, except in streams that wait for an
     /// operator (G9)}
     public boolean hasHandled(long ordinal) {
         return checkpoint() >= ordinal
+                && !parkedEvents.isRetryingUpTo(ordinal)
                 && parked.all().values().stream()
                         .allMatch(each -> each.isParked() || each.after() >= ordinal);
     }
@@ -250,7 +336,7 @@ public final class Group {
     ///
     /// @param written the streams of the write; empty for all
     public boolean hasHandled(long ordinal, List<StreamKey> written) {
-        if (written.isEmpty() || !settings.isShared()) {
+        if (written.isEmpty() || settings.mode() != GroupSettings.Mode.SHARED) {
             return hasHandled(ordinal);
         }
         boolean isClear =
@@ -283,8 +369,13 @@ public final class Group {
 
     /// Changes the treatment of failures, or the form of the selection.
     ///
-    /// @param changed with the same mode and events
+    /// @param changed with the same events, and the same mode unless both are by event
     public void setSettings(GroupSettings changed) {
+        if (changed.spreadsStreams() != settings.spreadsStreams()) {
+            // Events move to other ranges, for which only the lowest checkpoint holds.
+            replays = ReplayMarks.NONE;
+            rewind(checkpoint());
+        }
         settings = changed;
         revise();
     }
@@ -318,11 +409,17 @@ public final class Group {
     public void reset(long after, ByteBuffer newOrigin) {
         origin = newOrigin;
         usesOrigin = true;
-        rewinds++;
         replayUntil = Math.max(replayUntil, passed());
         replays = Replays.passedBy(this);
         skipped = List.of();
         List.copyOf(parked.all().keySet()).forEach(parked::remove);
+        parkedEvents.clear();
+        rewind(after);
+        revise();
+    }
+
+    private void rewind(long after) {
+        rewinds++;
         for (HashRange range : ranges) {
 
             range.after = after;
@@ -332,25 +429,31 @@ public final class Group {
                 range.hold = HashRange.Hold.VOID;
             }
         }
-        revise();
     }
 
     /// {@return the ordinal up to which no event is left} An event that was never handled must not
     /// count as replayed.
     long passed() {
-        return parked.all().values().stream()
+        return Stream.concat(
+                        parked.all().values().stream(), parkedEvents.unhandledAfter(-1).limit(1))
                 .mapToLong(ParkedStream::after)
                 .reduce(checkpoint(), Math::min);
     }
 
-    /// Lets parked streams go on.
+    /// Lets parked streams, or events, go on.
     ///
     /// @param skips whether their failed events are left out
     public void unpark(List<ParkedStream> streams, boolean skips) {
         long next = nextRevision();
         ParkedStream.State state =
                 skips ? ParkedStream.State.SKIPPING : ParkedStream.State.RETRYING;
-        streams.forEach(stream -> parked.put(stream.continued(state, next)));
+        for (ParkedStream each : streams) {
+            if (settings.isByEvent()) {
+                parkedEvents.put(each.continued(state, next));
+            } else {
+                parked.put(each.continued(state, next));
+            }
+        }
         if (skips && !settings.isShared()) {
             skipped =
                     Stream.concat(skipped.stream(), streams.stream().map(ParkedStream::ordinal))
@@ -375,15 +478,22 @@ public final class Group {
 
     private void revise(long next) {
         revision = next;
+        endedRetries = 0;
         replays = Replays.areOver(this) ? ReplayMarks.NONE : replays;
         boolean runs = pauseReason.isEmpty() && !isStopped();
-        RangeAssignor.assign(ranges, runs ? members.keySet() : List.of(), revision);
+        int workingMax = settings.mode() == GroupSettings.Mode.BY_EVENT_SINGLE ? 1 : members.size();
+        RangeAssignor.assign(
+                ranges, members.keySet().stream().limit(runs ? workingMax : 0).toList(), revision);
         context.onRevised(this);
     }
 
     /// Revisions follow the time, so that they also rise after a restore or a deletion (G3).
     private long nextRevision() {
         return Math.max(revision + 1, context.micros());
+    }
+
+    void storeAtOnce() {
+        context.onUrgentProgress(this);
     }
 
     void onProgress() {

@@ -32,6 +32,12 @@ public final class GroupLeader {
     /// The number of parked streams of all groups together, with those that are catching up.
     public static final int PARKED_MAX = 10_000;
 
+    /// The number of parked events of a group by event.
+    public static final int PARKED_EVENTS_MAX = 100_000;
+
+    /// The heap for the parked events of all groups together.
+    public static final int PARKED_EVENTS_BYTES_MAX = 48 << 20;
+
     /// The node that runs the leader.
     public interface Host {
         /// {@return the time of the node's hybrid clock, in microseconds since 1970}
@@ -188,19 +194,26 @@ public final class GroupLeader {
         member.revision = report.revision();
         member.activity = report.activity();
         member.expiresAtNanos = nowNanos + GroupTimings.SESSION_NANOS;
-        int room =
-                report.parked() == null
-                        ? 0
-                        : PARKED_MAX
-                                - groups.values().stream()
-                                        .mapToInt(each -> each.parked().all().size())
-                                        .sum();
+        long room = report.parked() == null ? 0 : roomToPark(group);
         if (new ProgressUpdate(group, report, room).apply()) {
             member.confirmed = report.sequence();
         }
         if (report.isLeaving()) {
             group.remove(member.session);
         }
+    }
+
+    /// {@return the streams, or the bytes of events, that all groups together may still park}
+    private long roomToPark(Group group) {
+        return group.settings().isByEvent()
+                ? PARKED_EVENTS_BYTES_MAX
+                        - groups.values().stream()
+                                .mapToLong(each -> each.parkedEvents().heapBytes())
+                                .sum()
+                : PARKED_MAX
+                        - groups.values().stream()
+                                .mapToInt(each -> each.parked().all().size())
+                                .sum();
     }
 
     /// Removes the members whose dispatchers are silent. Call it a few times a second.
@@ -300,7 +313,13 @@ public final class GroupLeader {
         }
 
         @Override
+        public void onUrgentProgress(Group group) {
+            log.onRevised(group.name());
+        }
+
+        @Override
         public void onProgress(Group group, boolean isWorthStoring) {
+            group.parkedEvents().forgetFinishedUpTo(group.checkpoint());
             if (isWorthStoring) {
                 log.onProgress(group.name());
             }
@@ -311,7 +330,8 @@ public final class GroupLeader {
             for (ParkedStream stream : group.parked().all().values()) {
                 highest = Math.max(highest, stream.ordinal());
             }
-            host.raiseClock(highest);
+            NavigableMap<Long, ParkedStream> events = group.parkedEvents().all();
+            host.raiseClock(events.isEmpty() ? highest : Math.max(highest, events.lastKey()));
             host.onChanged(group);
         }
     }

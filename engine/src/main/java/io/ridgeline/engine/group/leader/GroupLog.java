@@ -5,6 +5,8 @@ import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.event.StreamKey;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -38,6 +40,9 @@ public final class GroupLog {
     /// The groups that the current snapshot lacks.
     private final NavigableSet<String> uncopied = new TreeSet<>();
 
+    /// The rest of the records of one group, which did not fit into the last event.
+    private final Deque<ByteBuffer> overflow = new ArrayDeque<>();
+
     private long nextVersion;
     private long firstNeeded;
     private long snapshotVersion = -1;
@@ -63,12 +68,13 @@ public final class GroupLog {
     }
 
     void load(List<ByteBuffer> events, long end, Group.Context context) {
+        ParkedEventRecords parts = new ParkedEventRecords();
         for (ByteBuffer event : events) {
             bytesSinceSnapshot += event.remaining() + EVENT_COST_BYTES;
             ByteReader in = new ByteReader(event.duplicate());
             firstNeeded = header(in);
             while (in.remaining() > 0) {
-                GroupRecords.read(in, groups, context);
+                GroupRecords.read(in, groups, context, parts);
             }
         }
         groups.values().forEach(group -> group.parked().takeUnsaved());
@@ -89,7 +95,7 @@ public final class GroupLog {
 
     /// {@return whether something must be stored before the next answer}
     boolean hasRevisions() {
-        return !revised.isEmpty();
+        return !revised.isEmpty() || !overflow.isEmpty();
     }
 
     /// {@return whether something should be stored with the next checkpoint}
@@ -105,17 +111,21 @@ public final class GroupLog {
 
     /// {@return the next event} It counts as stored: a leader whose write fails is discarded.
     ByteBuffer next() {
-        if (snapshotVersion < 0 && bytesSinceSnapshot > CHANGES_BYTES + 2 * snapshotBytes) {
+        if (snapshotVersion < 0
+                && overflow.isEmpty()
+                && bytesSinceSnapshot > CHANGES_BYTES + 2 * snapshotBytes) {
             beginSnapshot();
         }
         ByteWriter records = new ByteWriter(256);
+        writeOverflow(records);
         for (NavigableSet<String> names : List.of(revised, progressed, uncopied)) {
             while (!names.isEmpty() && records.position() < EVENT_BYTES) {
                 write(names.first(), records);
+                writeOverflow(records);
             }
         }
         bytesSinceSnapshot += records.position() + EVENT_COST_BYTES;
-        if (snapshotVersion >= 0 && uncopied.isEmpty()) {
+        if (snapshotVersion >= 0 && uncopied.isEmpty() && overflow.isEmpty()) {
             firstNeeded = snapshotVersion;
             snapshotVersion = -1;
             bytesSinceSnapshot = 0;
@@ -128,6 +138,12 @@ public final class GroupLog {
         return event.finish();
     }
 
+    private void writeOverflow(ByteWriter out) {
+        while (!overflow.isEmpty() && out.position() < EVENT_BYTES) {
+            out.raw(overflow.remove());
+        }
+    }
+
     private void write(String name, ByteWriter out) {
         boolean isRevised = revised.remove(name);
         boolean isCopied = uncopied.remove(name);
@@ -137,15 +153,28 @@ public final class GroupLog {
             GroupRecords.writeDeleted(name, out);
             return;
         }
-        int start = out.position();
+        List<ByteBuffer> parts =
+                group.settings().isByEvent()
+                        ? ParkedEventRecords.split(group.parkedEvents().takeUnsaved(isCopied))
+                        : List.of();
+        for (ByteBuffer part : parts.subList(0, Math.max(0, parts.size() - 1))) {
+            ByteWriter early = new ByteWriter(part.remaining() + 128);
+            GroupRecords.writeParkedEvents(name, part, early);
+            overflow.add(early.finish());
+        }
+        ByteWriter together = new ByteWriter(256);
         SortedSet<StreamKey> streams = group.parked().takeUnsaved();
         if (isCopied) {
             streams.addAll(group.parked().all().keySet());
         }
         if (isRevised || isCopied) {
-            GroupRecords.writeGroup(group, out);
+            GroupRecords.writeGroup(group, together);
         }
-        GroupRecords.writeProgress(group, streams, out);
-        snapshotBytes += isCopied ? out.position() - start : 0;
+        GroupRecords.writeProgress(group, streams, together);
+        if (!parts.isEmpty()) {
+            GroupRecords.writeParkedEvents(name, parts.getLast(), together);
+        }
+        overflow.add(together.finish());
+        snapshotBytes += isCopied ? overflow.stream().mapToLong(ByteBuffer::remaining).sum() : 0;
     }
 }

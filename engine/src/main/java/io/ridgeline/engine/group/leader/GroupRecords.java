@@ -9,6 +9,7 @@ import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.event.StreamKey;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ final class GroupRecords {
     private static final int PARKED = 3;
     private static final int UNPARKED = 4;
     private static final int DELETED = 5;
+    private static final int PARKED_EVENTS = 6;
 
     private GroupRecords() {}
 
@@ -61,7 +63,7 @@ final class GroupRecords {
             GroupCodec.flag(group.usesOrigin, out);
         }
         if (hasReplays) {
-            GroupCodec.replays(group.replays, out);
+            GroupCodec.replays(group.replays, group.settings, out);
         }
         out.endSized(start);
     }
@@ -86,6 +88,13 @@ final class GroupRecords {
             }
             out.endSized(start);
         }
+    }
+
+    /// Writes one of the [parts][ParkedEventRecords] of a change to the parked events.
+    static void writeParkedEvents(String name, ByteBuffer part, ByteWriter out) {
+        int start = begin(PARKED_EVENTS, name, out);
+        out.raw(part);
+        out.endSized(start);
     }
 
     static void writeDeleted(String name, ByteWriter out) {
@@ -125,13 +134,19 @@ final class GroupRecords {
 
     /// Applies the next record. One of an unknown group is ignored: it precedes a snapshot of that
     /// group.
-    static void read(ByteReader log, Map<String, Group> groups, Group.Context context) {
+    static void read(
+            ByteReader log,
+            Map<String, Group> groups,
+            Group.Context context,
+            ParkedEventRecords parts) {
         int kind = log.u8();
         String name = log.string();
         ByteReader in = new ByteReader(log.raw(log.count(1)));
         Group group = groups.get(name);
         if (kind == GROUP) {
             groups.put(name, readGroup(name, group, in, context));
+        } else if (kind == PARKED_EVENTS) {
+            parts.read(name, group, in);
         } else if (group != null) {
             switch (kind) {
                 case CHECKPOINTS -> readCheckpoints(group, in);
@@ -172,7 +187,7 @@ final class GroupRecords {
                 });
         group.skipped = in.remaining() > 0 ? GroupCodec.list(in, ByteReader::size) : List.of();
         group.usesOrigin = in.remaining() == 0 || in.flag();
-        group.replays = GroupCodec.replays(in);
+        group.replays = GroupCodec.replays(settings, in);
         return group;
     }
 

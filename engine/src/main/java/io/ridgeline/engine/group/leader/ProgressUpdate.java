@@ -19,13 +19,14 @@ final class ProgressUpdate {
     /// The ranges whose progress counts, with their new checkpoints.
     private final Map<HashRange, Long> accepted = new LinkedHashMap<>();
 
-    private int room;
+    private long room;
     private boolean isChanged;
     private boolean hasLostOrigin;
     private boolean isComplete = true;
 
-    /// @param room the number of further streams that all groups together may park
-    ProgressUpdate(Group group, Report report, int room) {
+    /// @param room the number of further streams, or the bytes of events, that all groups together
+    ///   may park
+    ProgressUpdate(Group group, Report report, long room) {
         this.group = group;
         this.report = report;
         this.room = room;
@@ -36,7 +37,10 @@ final class ProgressUpdate {
         boolean wasStopped = group.isStopped();
         List<Report.Progress> current = report.ranges().stream().filter(this::isCurrent).toList();
         current.forEach(this::accept);
-        if (report.parked() != null) {
+        if (report.parked() != null && group.settings.isByEvent()) {
+            isComplete = new EventOutcomes(group, accepted, room).apply(report.parked());
+            isChanged = !report.parked().isEmpty();
+        } else if (report.parked() != null) {
             replaceParked(report.parked());
         }
         accepted.forEach((range, after) -> {
@@ -58,9 +62,15 @@ final class ProgressUpdate {
         }
         if (!isComplete && !group.isStopped() && group.pauseReason.isEmpty()) {
             group.pause(
-                    "all groups together have %d parked streams, which is the limit"
-                            .formatted(GroupLeader.PARKED_MAX));
-        } else if (isReleased || hasLostOrigin || group.isStopped() != wasStopped) {
+                    group.settings.isByEvent()
+                            ? "the parked events of all groups together take %d MiB, which is the limit"
+                                    .formatted(GroupLeader.PARKED_EVENTS_BYTES_MAX >> 20)
+                            : "all groups together have %d parked streams, which is the limit"
+                                    .formatted(GroupLeader.PARKED_MAX));
+        } else if (isReleased
+                || hasLostOrigin
+                || group.isStopped() != wasStopped
+                || group.needsFurtherRetries()) {
             group.revise();
         } else if (isChanged) {
             group.onProgress();

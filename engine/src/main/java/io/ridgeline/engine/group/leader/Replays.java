@@ -4,8 +4,10 @@ import io.ridgeline.engine.group.ReplayMarks;
 import io.ridgeline.spi.event.StreamKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// Works out the [ReplayMarks] of a group (G13).
@@ -23,6 +25,8 @@ final class Replays {
         group.ranges.forEach(
                 range -> ranges.add(Math.max(before.of(ranges.size()), range.clearUpTo())));
         Map<StreamKey, Long> streams = new LinkedHashMap<>();
+        Set<Long> unhandled =
+                group.settings.isByEvent() ? unhandledEvents(group, ranges) : Set.of();
         ownPositions(group)
                 .forEach((stream, passed) -> {
                     int range = group.settings.rangeOf(stream);
@@ -36,13 +40,41 @@ final class Replays {
         boolean addsNothing =
                 Stream.concat(ranges.stream(), streams.values().stream())
                         .allMatch(mark -> mark <= group.replayUntil);
-        return addsNothing ? ReplayMarks.NONE : new ReplayMarks(List.copyOf(ranges), streams);
+        return addsNothing
+                ? ReplayMarks.NONE
+                : new ReplayMarks(List.copyOf(ranges), streams, unhandled);
+    }
+
+    /// {@return the events below the marks that were never handled} If there are too many, it
+    /// lowers the marks instead.
+    private static Set<Long> unhandledEvents(Group group, List<Long> marks) {
+        ReplayMarks before = group.replays;
+        Set<Long> unhandled = new LinkedHashSet<>();
+        // The range of an earlier one is not stored, so only the lowest checkpoint proves progress.
+        long checkpoint = group.checkpoint();
+        before.unhandled().stream().filter(ordinal -> ordinal > checkpoint).forEach(unhandled::add);
+        group.parkedEvents()
+                .unhandledAfter(group.replayUntil)
+                .forEach(event -> {
+                    int range = group.settings.rangeOf(event.stream(), event.version());
+                    boolean isNew =
+                            event.ordinal() > before.of(range, event.stream(), event.ordinal());
+                    if (isNew && unhandled.size() < STREAMS_MAX) {
+                        unhandled.add(event.ordinal());
+                    } else if (isNew) {
+                        marks.set(range, Math.min(marks.get(range), event.after()));
+                    }
+                });
+        return unhandled;
     }
 
     /// {@return the positions of the streams that may differ from their ranges, now or in the
     /// marks}
     private static Map<StreamKey, Long> ownPositions(Group group) {
         Map<StreamKey, Long> passed = new LinkedHashMap<>();
+        if (group.settings.isByEvent()) {
+            return passed;
+        }
         for (StreamKey stream : group.replays.streams().keySet()) {
             passed.put(stream, group.ranges.get(group.settings.rangeOf(stream)).clearUpTo());
         }

@@ -28,7 +28,8 @@ class GroupLogTest {
     private static final ParkedStream PARKED =
             new ParkedStream(STREAM, ParkedStream.State.PARKED, 3, 40, 8, "no", 5, 0);
     private static final GroupSettings SETTINGS =
-            new GroupSettings(false, ByteBuffer.wrap(new byte[] {1, 2}), 8, 100, 10);
+            new GroupSettings(
+                    GroupSettings.Mode.EXCLUSIVE, ByteBuffer.wrap(new byte[] {1, 2}), 8, 100, 10);
 
     /// A creation, a member, a parked stream, its skip, its end, and a deletion.
     private static final List<String> GOLDEN =
@@ -146,7 +147,8 @@ class GroupLogTest {
 
     @Test
     void keepsEachStreamInItsRange() {
-        GroupSettings shared = new GroupSettings(true, ByteBuffer.allocate(0), 1, 1, 1);
+        GroupSettings shared =
+                new GroupSettings(GroupSettings.Mode.SHARED, ByteBuffer.allocate(0), 1, 1, 1);
 
         assertThat(
                         Stream.of(

@@ -7,6 +7,7 @@ import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.CreateGroupRequest;
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.GroupAffinity;
 import io.ridgeline.api.v1.GroupDefinition;
 import io.ridgeline.api.v1.GroupMode;
 import io.ridgeline.api.v1.GroupStart;
@@ -108,6 +109,7 @@ public final class GroupRoutes {
         JsonValue.Fields fields =
                 body.fields(
                         "mode",
+                        "affinity",
                         "stream",
                         "partitionKey",
                         "filter",
@@ -123,12 +125,14 @@ public final class GroupRoutes {
                                 switch (mode.text()) {
                                     case "exclusive" -> GroupMode.GROUP_MODE_EXCLUSIVE;
                                     case "shared" -> GroupMode.GROUP_MODE_SHARED;
+                                    case "by-event" -> GroupMode.GROUP_MODE_BY_EVENT;
                                     default ->
                                             throw mode.invalid(
                                                     "is "
                                                             + mode.json()
-                                                            + "; expected exclusive or shared");
+                                                            + "; expected exclusive, shared or by-event");
                                 }));
+        fields.get("affinity").map(GroupRoutes::affinity).ifPresent(definition::setAffinity);
         fields.text("stream").ifPresent(definition::setStream);
         fields.text("partitionKey").ifPresent(definition::setPartitionKey);
         fields.get("filter").map(Filters::of).ifPresent(definition::setFilter);
@@ -140,6 +144,15 @@ public final class GroupRoutes {
                 .setDefinition(definition)
                 .setRetries(retries)
                 .setStart(start(fields));
+    }
+
+    private static GroupAffinity affinity(JsonValue value) {
+        return switch (value.text()) {
+            case "none" -> GroupAffinity.GROUP_AFFINITY_UNSPECIFIED;
+            case "stream" -> GroupAffinity.GROUP_AFFINITY_STREAM;
+            case "all" -> GroupAffinity.GROUP_AFFINITY_ALL;
+            default -> throw value.invalid("is " + value.json() + "; expected none, stream or all");
+        };
     }
 
     private static GroupStart.Builder start(JsonValue.Fields fields) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -18,14 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// A batch is answered once the consumer has settled all its events, and only up to its first
 /// failure. The group sends the rest again, so their verdicts are kept: the consumer gets an event
 /// again only if it has failed.
-final class OpenEvents {
-    /// The consumer's answer to an event.
-    enum Verdict {
-        HANDLED,
-        RETRY,
-        PARK
-    }
-
+final class OpenEvents implements Unanswered {
     private static final class Sent {
         final ByteString id;
         final String stream;
@@ -63,6 +57,7 @@ final class OpenEvents {
     private long batchId;
     private long generation;
     private int attempt;
+    private long openedAtNanos;
 
     /// @param attempts the number of failures after which the group parks a stream
     /// @param isBeforeStart selects events that count as handled
@@ -71,10 +66,9 @@ final class OpenEvents {
         this.isBeforeStart = isBeforeStart;
     }
 
-    /// Opens a batch.
-    ///
-    /// @return the events to send to the consumer
-    List<RecordedEvent> open(ConsumeResponse.Batch batch) {
+    @Override
+    public List<RecordedEvent> open(ConsumeResponse.Batch batch, long nowNanos) {
+        openedAtNanos = nowNanos;
         if (batch.getGeneration() != generation) {
             // The group may have been reset, so earlier verdicts do not count.
             sent.clear();
@@ -99,10 +93,9 @@ final class OpenEvents {
         return unsent;
     }
 
-    /// Takes the verdict on an event. Ids are unique only within a partition key, so each verdict
-    /// settles one event. It replaces a retry, which may be that of a timeout. An unknown id is
-    /// ignored.
-    void settle(ByteString id, Verdict verdict, String reason) {
+    /// The verdict replaces a retry, which may be that of a timeout.
+    @Override
+    public void settle(ByteString id, Verdict verdict, String reason) {
         Sent found = find(id, null);
         found = found == null ? find(id, Verdict.RETRY) : found;
         if (found != null) {
@@ -120,8 +113,8 @@ final class OpenEvents {
         return null;
     }
 
-    /// Has the events that are not settled retried.
-    void failUnsettled(String reason) {
+    @Override
+    public void failUnsettled(long sentUpToNanos, String reason) {
         for (Sent each : open.values()) {
             if (each.verdict == null) {
                 each.verdict = Verdict.RETRY;
@@ -130,9 +123,26 @@ final class OpenEvents {
         }
     }
 
-    /// {@return whether a batch waits for its answer}
-    boolean isOpen() {
-        return !open.isEmpty();
+    @Override
+    public OptionalLong openSinceNanos() {
+        return open.isEmpty() ? OptionalLong.empty() : OptionalLong.of(openedAtNanos);
+    }
+
+    @Override
+    public List<ConsumeRequest.Ack> takeAnswers() {
+        return isSettled() ? List.of(answer()) : List.of();
+    }
+
+    /// A consumer that has not answered the first event of its batch may have died of that batch.
+    /// Otherwise the answer brings the next consumer closer to such an event.
+    @Override
+    public Departure leave() {
+        if (open.isEmpty()) {
+            return new Departure(List.of(), false);
+        }
+        ConsumeRequest.Ack answer = answer();
+        boolean isEmpty = answer.getHandled() == 0 && !answer.hasError();
+        return new Departure(isEmpty ? List.of() : List.of(answer), isEmpty);
     }
 
     /// {@return whether the open batch has a verdict on each event, or up to one that is to be
@@ -147,7 +157,7 @@ final class OpenEvents {
                 break;
             }
         }
-        return isOpen() && open.values().stream().allMatch(each -> each.verdict != null);
+        return !open.isEmpty() && open.values().stream().allMatch(each -> each.verdict != null);
     }
 
     /// Closes the open batch.

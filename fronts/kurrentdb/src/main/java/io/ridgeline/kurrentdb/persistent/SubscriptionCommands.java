@@ -69,8 +69,7 @@ public final class SubscriptionCommands {
                 options.getGroupName());
     }
 
-    private static CreateGroupRequest.Builder toAll(
-            SubscriptionName name, CreateReq.Options options) {
+    private CreateGroupRequest.Builder toAll(SubscriptionName name, CreateReq.Options options) {
         CreateReq.AllOptions all = options.getAll();
         long first = all.hasEnd() ? END : all.getPosition().getCommitPosition();
         CreateReq.AllOptions.FilterOptions filter = all.getFilter();
@@ -86,7 +85,7 @@ public final class SubscriptionCommands {
                                                 filter.getStreamIdentifier().getPrefixList()));
         return SubscriptionSettings.of(
                         name, options.getSettings(), SubscriptionSettings.position(first))
-                .toRequest(events.build())
+                .toRequest(events.build(), call.config().kurrentdb().workQueues())
                 .setStart(first < 0 ? atEnd() : after(first - 1));
     }
 
@@ -111,7 +110,7 @@ public final class SubscriptionCommands {
                         links -> events.setFilter(links.events().filter()),
                         () -> events.setStream(name.stream()));
         return SubscriptionSettings.of(name, options.getSettings(), Long.toString(first))
-                .toRequest(events.build())
+                .toRequest(events.build(), call.config().kurrentdb().workQueues())
                 .setStart(first == END ? atEnd() : after(lastOrdinalBefore(name, first)));
     }
 
@@ -152,13 +151,14 @@ public final class SubscriptionCommands {
                         name,
                         options.getSettings(),
                         SubscriptionSettings.of(group).info().getStartFrom());
-        if (settings.mode() != group.getDefinition().getMode()) {
+        boolean isWorkQueue = SubscriptionSettings.isWorkQueue(group);
+        if (!isWorkQueue && settings.mode() != group.getDefinition().getMode()) {
             throw RefusedException.invalid(
                     "consumer_strategy",
                     "cannot be changed to or from DispatchToSingle; create another subscription");
         }
         CreateGroupRequest.Builder update =
-                settings.toRequest(group.getDefinition()).setExpectExisting(true);
+                settings.toRequest(group.getDefinition(), isWorkQueue).setExpectExisting(true);
         update.getRetriesBuilder().clearBackoffMillis().clearParkedMax();
         ask(name, ConsumerGroupsGrpc.getCreateGroupMethod(), update.build());
         call.send(Empty.getDefaultInstance());
@@ -224,7 +224,7 @@ public final class SubscriptionCommands {
         call.send(response.build());
     }
 
-    /// Serves `ReplayParked`. Its limit counts streams.
+    /// Serves `ReplayParked`. Its limit counts streams, except in a work queue.
     public void replayParked() {
         ReplayParkedReq.Options options = call.request(ReplayParkedReq.parser()).getOptions();
         SubscriptionName name =
@@ -233,7 +233,11 @@ public final class SubscriptionCommands {
         ParkedSelection.Builder selection =
                 ParkedSelection.newBuilder()
                         .setAll(!options.hasStopAt() || options.getStopAt() > PARKED_PAGE_MAX);
-        if (!selection.getAll()) {
+        if (options.hasStopAt() && SubscriptionSettings.isWorkQueue(status(name))) {
+            selection
+                    .setAll(options.getStopAt() > 0)
+                    .setLimit(Math.clamp(options.getStopAt(), 0, Integer.MAX_VALUE));
+        } else if (!selection.getAll()) {
             ask(
                             name,
                             ConsumerGroupsGrpc.getListParkedStreamsMethod(),

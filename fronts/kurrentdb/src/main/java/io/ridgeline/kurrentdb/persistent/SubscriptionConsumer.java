@@ -11,17 +11,19 @@ import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.event.EventIds;
-import io.ridgeline.kurrentdb.persistent.OpenEvents.Verdict;
+import io.ridgeline.kurrentdb.persistent.Unanswered.Verdict;
 import io.ridgeline.runtime.group.member.MemberCall;
 import io.ridgeline.runtime.group.member.MemberClient;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Serves `Read`: makes a consumer a member of the subscription's group, and sends the heartbeats
@@ -31,40 +33,48 @@ public final class SubscriptionConsumer {
 
     /// The client's buffer size is only an upper limit, and each acknowledgement searches the open
     /// events.
-    private static final int BATCH_EVENTS_MAX = 500;
+    private static final int BUFFER_EVENTS_MAX = 500;
 
     private final FrontCall call;
     private final ReadReq.Options options;
     private final SubscriptionSettings settings;
-    private final OpenEvents events;
+    private final boolean isWorkQueue;
+    private final Unanswered events;
     private final ConsumerEvents messages;
     private final MemberCall member;
 
-    /// Has at most one message of the consumer and one batch, besides notices and the ends of both.
+    /// Has at most one message of the consumer and its open batches, besides notices and the ends
+    /// of both.
     private final BlockingQueue<Runnable> inputs = new LinkedBlockingQueue<>();
 
     private final Semaphore roomForRequest = new Semaphore(1);
 
     private long heartbeatAtNanos;
-    private long timeoutAtNanos;
 
-    /// The number of batches that have timed out since the consumer's last message.
+    /// The number of timeouts since the consumer's last message. Those of one buffer count once.
     private int silentTimeouts;
+
+    private long countedTimeoutAtNanos;
 
     private boolean hasLeft;
     private boolean hasAskedToStop;
 
     private SubscriptionConsumer(
-            FrontCall call, ReadReq.Options options, SubscriptionSettings settings) {
+            FrontCall call,
+            ReadReq.Options options,
+            SubscriptionSettings settings,
+            boolean isWorkQueue) {
+        this.isWorkQueue = isWorkQueue;
         this.call = call;
         this.options = options;
         this.settings = settings;
         messages = new ConsumerEvents(call, settings, options.getUuidOption().hasString());
         long first = settings.firstRevision();
+        Predicate<RecordedEvent> isBeforeStart = event -> messages.revisionOf(event) < first;
         events =
-                new OpenEvents(
-                        settings.info().getMaxRetryCount() + 1,
-                        event -> messages.revisionOf(event) < first);
+                isWorkQueue
+                        ? new OpenWorkItems(isBeforeStart)
+                        : new OpenEvents(settings.info().getMaxRetryCount() + 1, isBeforeStart);
         member = call.store().store().consume(new GroupListener());
     }
 
@@ -80,10 +90,12 @@ public final class SubscriptionConsumer {
         if (consumersMax > 0 && group.getMemberCount() >= consumersMax) {
             throw name.full();
         }
-        new SubscriptionConsumer(call, options, settings).run(group.getName());
+        new SubscriptionConsumer(call, options, settings, SubscriptionSettings.isWorkQueue(group))
+                .run(group.getName());
     }
 
     private void run(String group) {
+        int buffer = Math.clamp(options.getBufferSize(), 1, BUFFER_EVENTS_MAX);
 
         try {
             send(
@@ -91,11 +103,8 @@ public final class SubscriptionConsumer {
                             .setJoin(
                                     ConsumeRequest.Join.newBuilder()
                                             .setGroup(group)
-                                            .setBatchEvents(
-                                                    Math.clamp(
-                                                            options.getBufferSize(),
-                                                            1,
-                                                            BATCH_EVENTS_MAX))));
+                                            .setBatches(isWorkQueue ? buffer : 1)
+                                            .setBatchEvents(isWorkQueue ? 1 : buffer)));
             call.fork(this::receive);
             while (!hasLeft) {
                 step();
@@ -108,46 +117,47 @@ public final class SubscriptionConsumer {
         }
     }
 
-    /// A consumer that has not answered the first event of its batch may have died of that batch,
-    /// and the group learns this from a cancellation. Otherwise the answer brings the next consumer
-    /// closer to such an event.
+    /// The group learns from a cancellation that the consumer may have died of an event.
     private void leave() {
-        if (events.isOpen()) {
-            ConsumeRequest.Ack answer = events.answer();
-            if (answer.getHandled() == 0 && !answer.hasError() && !hasAskedToStop) {
-                member.cancel();
-                return;
-            }
-            send(ConsumeRequest.newBuilder().setAck(answer));
+        Unanswered.Departure departure = events.leave();
+        departure.answers().forEach(this::answer);
+        if (departure.mayHaveDied() && !hasAskedToStop) {
+            member.cancel();
+        } else {
+            member.leave();
         }
-        member.leave();
     }
 
     private void step() throws InterruptedException {
-        long timeoutNanos =
-                TimeUnit.MILLISECONDS.toNanos(settings.info().getMessageTimeoutMilliseconds());
-        boolean mayTimeOut = events.isOpen() && timeoutNanos > 0;
         long now = System.nanoTime();
         Runnable input =
                 inputs.poll(
-                        Math.min(
-                                heartbeatAtNanos - now,
-                                mayTimeOut ? timeoutAtNanos - now : Long.MAX_VALUE),
+                        Math.min(heartbeatAtNanos - now, nanosUntilTimeout(now)),
                         TimeUnit.NANOSECONDS);
         if (input != null) {
             input.run();
         }
         now = System.nanoTime();
-        if (!mayTimeOut) {
-            timeoutAtNanos = now + timeoutNanos;
-        } else if (now - timeoutAtNanos >= 0) {
-            onTimeout();
+        if (nanosUntilTimeout(now) <= 0) {
+            onTimeout(now);
         }
-        if (events.isSettled()) {
-            send(ConsumeRequest.newBuilder().setAck(events.answer()));
-        } else {
-            sendHeartbeatIfDue();
-        }
+        events.takeAnswers().forEach(this::answer);
+        sendHeartbeatIfDue();
+    }
+
+    private long timeoutNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(settings.info().getMessageTimeoutMilliseconds());
+    }
+
+    private long nanosUntilTimeout(long nowNanos) {
+        OptionalLong since = events.openSinceNanos();
+        return since.isEmpty() || timeoutNanos() == 0
+                ? Long.MAX_VALUE
+                : since.getAsLong() + timeoutNanos() - nowNanos;
+    }
+
+    private void answer(ConsumeRequest.Ack ack) {
+        send(ConsumeRequest.newBuilder().setAck(ack));
     }
 
     private void sendHeartbeatIfDue() {
@@ -159,12 +169,17 @@ public final class SubscriptionConsumer {
     /// A consumer may leave one event unanswered until it is parked. One that stays silent for
     /// longer is probably gone without closing its connection, and would have all its streams
     /// parked.
-    private void onTimeout() {
-        if (++silentTimeouts > settings.info().getMaxRetryCount() + 2) {
+    private void onTimeout(long nowNanos) {
+        if (silentTimeouts == 0 || nowNanos - countedTimeoutAtNanos >= timeoutNanos()) {
+            silentTimeouts++;
+            countedTimeoutAtNanos = nowNanos;
+        }
+        if (silentTimeouts > settings.info().getMaxRetryCount() + 2) {
             throw settings.name()
                     .dropped("it has let " + silentTimeouts + " messages in a row time out");
         }
         events.failUnsettled(
+                nowNanos - timeoutNanos(),
                 "not acknowledged within the message timeout of "
                         + settings.info().getMessageTimeoutMilliseconds()
                         + " ms");
@@ -240,7 +255,7 @@ public final class SubscriptionConsumer {
             messages.prepare(response.getBatch().getEventsList(), this::sendHeartbeatIfDue);
             // No heartbeat is sent meanwhile, so the group replaces a consumer that does not read.
             call.awaitReady();
-            for (RecordedEvent event : events.open(response.getBatch())) {
+            for (RecordedEvent event : events.open(response.getBatch(), System.nanoTime())) {
                 call.send(messages.toResponse(event, response.getBatch().getAttempt() - 1));
             }
         }

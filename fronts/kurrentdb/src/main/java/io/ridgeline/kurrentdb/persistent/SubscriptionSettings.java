@@ -4,12 +4,14 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.CreateReq;
 import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.SubscriptionInfo;
 import io.ridgeline.api.v1.CreateGroupRequest;
+import io.ridgeline.api.v1.GroupAffinity;
 import io.ridgeline.api.v1.GroupDefinition;
 import io.ridgeline.api.v1.GroupMemberStatus;
 import io.ridgeline.api.v1.GroupMode;
 import io.ridgeline.api.v1.GroupState;
 import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.api.v1.RetryPolicy;
+import io.ridgeline.runtime.group.feed.GroupSelection;
 import io.ridgeline.runtime.refusal.RefusedException;
 import java.util.Base64;
 import java.util.Set;
@@ -20,9 +22,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param info only the names and the settings are set
 record SubscriptionSettings(SubscriptionInfo info) {
-    private static final String LABEL = "kurrentdb";
+    private static final String LABEL = GroupSelection.KURRENTDB_LABEL;
     private static final String SINGLE = "DispatchToSingle";
-    private static final Set<String> STRATEGIES = Set.of(SINGLE, "RoundRobin", "Pinned");
+    private static final String ROUND_ROBIN = "RoundRobin";
+    private static final String PINNED = "Pinned";
+    private static final Set<String> STRATEGIES = Set.of(SINGLE, ROUND_ROBIN, PINNED);
     private static final long TICKS_PER_MILLI = 10_000;
     private static final int DEFAULT_TIMEOUT_MILLIS = 30_000;
 
@@ -44,7 +48,7 @@ record SubscriptionSettings(SubscriptionInfo info) {
         if (!STRATEGIES.contains(strategy)) {
             throw RefusedException.invalid(
                     "consumer_strategy",
-                    "Ridgeline divides events only by stream; use Pinned, RoundRobin or DispatchToSingle instead of "
+                    "Ridgeline pins events only by stream; use Pinned, RoundRobin or DispatchToSingle instead of "
                             + strategy);
         } else if (given.getMaxRetryCount() < 0) {
             throw RefusedException.invalid("max_retry_count", "is negative");
@@ -90,13 +94,24 @@ record SubscriptionSettings(SubscriptionInfo info) {
                                 .setGroupName(group.getName())
                                 .setStartFrom(position(0))
                                 .setMessageTimeoutMilliseconds(DEFAULT_TIMEOUT_MILLIS)
-                                .setNamedConsumerStrategy(
-                                        group.getDefinition().getMode()
-                                                        == GroupMode.GROUP_MODE_SHARED
-                                                ? "Pinned"
-                                                : SINGLE);
+                                .setNamedConsumerStrategy(strategyOf(group.getDefinition()));
         return new SubscriptionSettings(
                 info.setMaxRetryCount(group.getRetries().getAttempts() - 1).build());
+    }
+
+    private static String strategyOf(GroupDefinition group) {
+        if (group.getMode() == GroupMode.GROUP_MODE_SHARED
+                || group.getAffinity() == GroupAffinity.GROUP_AFFINITY_STREAM) {
+            return PINNED;
+        }
+        return group.getMode() == GroupMode.GROUP_MODE_BY_EVENT
+                        && group.getAffinity() != GroupAffinity.GROUP_AFFINITY_ALL
+                ? ROUND_ROBIN
+                : SINGLE;
+    }
+
+    static boolean isWorkQueue(GroupStatus group) {
+        return group.getDefinition().getMode() == GroupMode.GROUP_MODE_BY_EVENT;
     }
 
     private static @Nullable SubscriptionInfo stored(GroupStatus group) {
@@ -120,13 +135,21 @@ record SubscriptionSettings(SubscriptionInfo info) {
         return new SubscriptionName(info.getEventSource(), info.getGroupName());
     }
 
-    /// {@return the mode of the group} One stream has one consumer at a time, whatever the
-    /// strategy.
+    /// {@return the mode of a group that keeps the order of streams} One stream has one consumer at
+    /// a time, whatever the strategy.
     GroupMode mode() {
         return (name().isToAll() || name().links().isPresent())
                         && !info.getNamedConsumerStrategy().equals(SINGLE)
                 ? GroupMode.GROUP_MODE_SHARED
                 : GroupMode.GROUP_MODE_EXCLUSIVE;
+    }
+
+    private GroupAffinity affinity() {
+        return switch (info.getNamedConsumerStrategy()) {
+            case PINNED -> GroupAffinity.GROUP_AFFINITY_STREAM;
+            case SINGLE -> GroupAffinity.GROUP_AFFINITY_ALL;
+            default -> GroupAffinity.GROUP_AFFINITY_UNSPECIFIED;
+        };
     }
 
     /// {@return the lowest revision to send} It matters for a subscription that begins beyond the
@@ -139,12 +162,16 @@ record SubscriptionSettings(SubscriptionInfo info) {
     /// once, and parked events stop no others.
     ///
     /// @param events the definition without mode and label
-    CreateGroupRequest.Builder toRequest(GroupDefinition events) {
+    CreateGroupRequest.Builder toRequest(GroupDefinition events, boolean isWorkQueue) {
         return CreateGroupRequest.newBuilder()
                 .setGroup(name().groupName())
                 .setDefinition(
                         events.toBuilder()
-                                .setMode(mode())
+                                .setMode(isWorkQueue ? GroupMode.GROUP_MODE_BY_EVENT : mode())
+                                .setAffinity(
+                                        isWorkQueue
+                                                ? affinity()
+                                                : GroupAffinity.GROUP_AFFINITY_UNSPECIFIED)
                                 .putLabels(
                                         LABEL,
                                         Base64.getEncoder().encodeToString(info.toByteArray())))
@@ -152,7 +179,7 @@ record SubscriptionSettings(SubscriptionInfo info) {
                         RetryPolicy.newBuilder()
                                 .setAttempts(info.getMaxRetryCount() + 1)
                                 .setBackoffMillis(1)
-                                .setParkedMax(PARKED_MAX));
+                                .setParkedMax(isWorkQueue ? 0 : PARKED_MAX));
     }
 
     /// {@return the settings, with the state of their group}

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ConsumeResponse;
-import io.ridgeline.kurrentdb.persistent.OpenEvents.Verdict;
+import io.ridgeline.kurrentdb.persistent.Unanswered.Verdict;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +24,7 @@ class OpenEventsTest {
                     .setStream(name.substring(0, 1))
                     .setOrdinal(Long.parseLong(name.substring(1)));
         }
-        return events.open(batch.build()).stream()
+        return events.open(batch.build(), 0).stream()
                 .map(event -> event.getId().toStringUtf8())
                 .toList();
     }
@@ -89,14 +89,14 @@ class OpenEventsTest {
     @Test
     void theLastTimeoutParks() {
         open(3, "a1");
-        events.failUnsettled("late");
+        events.failUnsettled(0, "late");
         assertThat(answer()).isEqualTo("0 late park");
     }
 
     @Test
     void aLateAcknowledgementSparesTheRetry() {
         open(1, "a1", "a2");
-        events.failUnsettled("late");
+        events.failUnsettled(0, "late");
         assertThat(answer()).isEqualTo("0 late");
         settle(Verdict.HANDLED, "a2");
         assertThat(open(1, "a2")).isEmpty();

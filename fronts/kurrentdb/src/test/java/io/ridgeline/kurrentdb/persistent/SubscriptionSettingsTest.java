@@ -61,7 +61,7 @@ class SubscriptionSettingsTest {
         SubscriptionSettings settings =
                 parse("order-1", "live_buffer_size: 9 max_retry_count: " + retries);
         CreateGroupRequest.Builder request =
-                settings.toRequest(GroupDefinition.getDefaultInstance());
+                settings.toRequest(GroupDefinition.getDefaultInstance(), false);
 
         assertThat(request.getRetries().getAttempts()).isEqualTo(attempts);
         assertThat(

@@ -18,6 +18,7 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.time.SharedClock;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Tag;
@@ -47,7 +48,8 @@ public final class GroupPlaces {
     ///
     /// @param ordinal that of its last event; −1 if there is none
     /// @param streams its streams; empty for all
-    public record Write(long ordinal, List<StreamKey> streams) {}
+    /// @param firstOrdinal that of its first event; −1 for all events
+    public record Write(long ordinal, List<StreamKey> streams, long firstOrdinal) {}
 
     public GroupPlaces(NodeContext context, ReadService reads) {
         this.context = context;
@@ -111,14 +113,23 @@ public final class GroupPlaces {
                         isEverything
                                 ? null
                                 : new Positions(partitions).sequences("position", position, named));
-        return new Write(
-                places.stream().mapToLong(Place::ordinal).max().orElse(-1),
+        List<Part> parts =
                 isEverything
                         ? List.of()
-                        : places.stream().flatMap(place -> place.streams().stream()).toList());
+                        : places.stream().flatMap(place -> place.parts().stream()).toList();
+        return new Write(
+                places.stream().mapToLong(Place::ordinal).max().orElse(-1),
+                parts.stream().flatMap(part -> part.transaction().streams().stream()).toList(),
+                parts.stream().mapToLong(Part::firstOrdinal).min().orElse(-1));
     }
 
-    private record Place(Partition partition, long ordinal, List<StreamKey> streams) {}
+    private record Part(PartitionId partition, Transaction transaction) {
+        long firstOrdinal() {
+            return Ordinals.of(partition, transaction, 0);
+        }
+    }
+
+    private record Place(Partition partition, long ordinal, List<Part> parts) {}
 
     /// @param sequences null for the ends of all partitions
     private List<Place> places(
@@ -180,7 +191,7 @@ public final class GroupPlaces {
                 log.transactions(sequence, Direction.FORWARD, 1).stream()
                         .limit(1)
                         .flatMap(entry -> partsOf(entry, log))
-                        .flatMap(part -> part.streams().stream())
+                        .map(part -> new Part(log.partition().id(), part))
                         .toList());
     }
 

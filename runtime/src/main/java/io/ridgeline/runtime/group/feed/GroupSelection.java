@@ -2,6 +2,7 @@ package io.ridgeline.runtime.group.feed;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.Filter;
+import io.ridgeline.api.v1.GroupAffinity;
 import io.ridgeline.api.v1.GroupDefinition;
 import io.ridgeline.api.v1.GroupMode;
 import io.ridgeline.api.v1.RetryPolicy;
@@ -28,6 +29,9 @@ import java.util.TreeSet;
 
 /// The events of a group. Immutable.
 public final class GroupSelection {
+    /// The label in which a persistent subscription of KurrentDB keeps its settings.
+    public static final String KURRENTDB_LABEL = "kurrentdb";
+
     private static final int DEFINITION_BYTES_MAX = 16 << 10;
 
     /// A search for more streams than this would be slower than one for the whole group.
@@ -49,6 +53,13 @@ public final class GroupSelection {
         if (given.getMode() == GroupMode.UNRECOGNIZED) {
             throw RefusedException.invalid(
                     "definition.mode", "this server does not know mode " + given.getModeValue());
+        } else if (given.getAffinity() == GroupAffinity.UNRECOGNIZED) {
+            throw RefusedException.invalid(
+                    "definition.affinity",
+                    "this server does not know affinity " + given.getAffinityValue());
+        } else if (given.getAffinity() != GroupAffinity.GROUP_AFFINITY_UNSPECIFIED
+                && given.getMode() != GroupMode.GROUP_MODE_BY_EVENT) {
+            throw RefusedException.invalid("definition.affinity", "is only for a group by event");
         } else if (SystemNames.isReserved(given.getStream())
                 || SystemNames.isReserved(given.getPartitionKey())) {
             throw RefusedException.invalid(
@@ -108,22 +119,50 @@ public final class GroupSelection {
     /// {@return the settings of a group with these events}
     public GroupSettings settings(RetryPolicy retries) {
         return new GroupSettings(
-                isShared(),
+                mode(),
                 ByteBuffer.wrap(definition.toByteArray()),
                 retries.getAttempts(),
                 retries.getBackoffMillis(),
                 retries.getParkedMax());
     }
 
-    /// {@return whether the definitions differ at most in their labels}
-    public boolean hasSameEventsAndMode(GroupSelection other) {
-        return definition.toBuilder()
-                .clearLabels()
-                .build()
-                .equals(other.definition.toBuilder().clearLabels().build());
+    private GroupSettings.Mode mode() {
+        if (!isByEvent()) {
+            return isShared() ? GroupSettings.Mode.SHARED : GroupSettings.Mode.EXCLUSIVE;
+        }
+        return switch (definition.getAffinity()) {
+            case GROUP_AFFINITY_STREAM -> GroupSettings.Mode.BY_EVENT_PINNED;
+            case GROUP_AFFINITY_ALL -> GroupSettings.Mode.BY_EVENT_SINGLE;
+            case GROUP_AFFINITY_UNSPECIFIED, UNRECOGNIZED -> GroupSettings.Mode.BY_EVENT;
+        };
     }
 
-    public boolean isShared() {
+    /// {@return the same events with the affinity of another selection, and its labels if it has
+    /// any}
+    public GroupSelection updatedBy(GroupSelection other) {
+        GroupDefinition.Builder updated =
+                definition.toBuilder().setAffinity(other.definition.getAffinity());
+        if (other.definition.getLabelsCount() > 0) {
+            updated.clearLabels().putAllLabels(other.definition.getLabelsMap());
+        }
+        return new GroupSelection(updated.build());
+    }
+
+    /// {@return whether the definitions differ at most in their labels and affinity}
+    public boolean hasSameEventsAndMode(GroupSelection other) {
+        return eventsAndMode(definition).equals(eventsAndMode(other.definition));
+    }
+
+    /// {@return the part of a definition that never changes}
+    public static GroupDefinition eventsAndMode(GroupDefinition definition) {
+        return definition.toBuilder().clearLabels().clearAffinity().build();
+    }
+
+    public boolean isByEvent() {
+        return definition.getMode() == GroupMode.GROUP_MODE_BY_EVENT;
+    }
+
+    private boolean isShared() {
         return definition.getMode() == GroupMode.GROUP_MODE_SHARED;
     }
 
@@ -179,7 +218,16 @@ public final class GroupSelection {
     @Override
     public String toString() {
         Filter given = definition.getFilter();
-        List<String> parts = new ArrayList<>(List.of(isShared() ? "shared" : "exclusive"));
+        List<String> parts =
+                new ArrayList<>(
+                        List.of(
+                                switch (mode()) {
+                                    case EXCLUSIVE -> "exclusive";
+                                    case SHARED -> "shared";
+                                    case BY_EVENT -> "by event";
+                                    case BY_EVENT_PINNED -> "by event with affinity stream";
+                                    case BY_EVENT_SINGLE -> "by event with affinity all";
+                                }));
         if (!definition.getStream().isEmpty()) {
             parts.add("stream " + definition.getStream());
         }

@@ -50,7 +50,7 @@ public final class LagSearch implements EventFeed.Sink {
             long workNanos) {}
 
     private interface Covered {
-        boolean test(StreamKey stream, long ordinal);
+        boolean test(StreamKey stream, long version, long ordinal);
     }
 
     /// @param countedMax the number of events after which the search ends
@@ -95,9 +95,9 @@ public final class LagSearch implements EventFeed.Sink {
                 selection,
                 GroupOrigin.after(Collections.min(parked.values())),
                 List.copyOf(parked.keySet()),
-                (stream, ordinal) ->
+                (stream, version, ordinal) ->
                         ordinal <= parked.getOrDefault(stream, Long.MAX_VALUE)
-                                || !checkpoints.cover(stream, ordinal),
+                                || !checkpoints.cover(stream, version, ordinal),
                 COUNTED_MAX);
     }
 
@@ -156,7 +156,7 @@ public final class LagSearch implements EventFeed.Sink {
 
     @Override
     public boolean accept(StreamKey stream, long version, long ordinal, Supplier<byte[]> payload) {
-        if (!covered.test(stream, ordinal)) {
+        if (!covered.test(stream, version, ordinal)) {
             if (count++ == 0) {
                 first = ordinal;
                 firstMicros = feed.eventMicros();

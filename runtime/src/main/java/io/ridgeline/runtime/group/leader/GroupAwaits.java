@@ -62,13 +62,9 @@ final class GroupAwaits {
     }
 
     private static @Nullable RefusedException obstacle(Group group, GroupPlaces.Write write) {
-        Map<StreamKey, ParkedStream> parked = group.parked().all();
-        Stream<ParkedStream> relevant =
-                write.streams().isEmpty()
-                        ? parked.values().stream()
-                        : write.streams().stream().map(parked::get).filter(Objects::nonNull);
         ParkedStream blocking =
-                relevant.filter(stream -> stream.isParked() && stream.ordinal() <= write.ordinal())
+                relevant(group, write)
+                        .filter(stream -> stream.isParked() && stream.ordinal() <= write.ordinal())
                         .findFirst()
                         .orElse(null);
         if (blocking != null) {
@@ -81,6 +77,21 @@ final class GroupAwaits {
             return GroupRefusals.paused(group);
         }
         return group.isStopped() ? GroupRefusals.stopped(group) : null;
+    }
+
+    /// {@return the parked streams, or events, that may hold back a write}
+    private static Stream<ParkedStream> relevant(Group group, GroupPlaces.Write write) {
+        if (group.settings().isByEvent()) {
+            return group.parkedEvents()
+                    .unhandledAfter(write.firstOrdinal() - 1)
+                    .takeWhile(event -> event.ordinal() <= write.ordinal())
+                    .filter(event ->
+                            write.streams().isEmpty() || write.streams().contains(event.stream()));
+        }
+        Map<StreamKey, ParkedStream> parked = group.parked().all();
+        return write.streams().isEmpty()
+                ? parked.values().stream()
+                : write.streams().stream().map(parked::get).filter(Objects::nonNull);
     }
 
     void onTimer(long nowNanos) {

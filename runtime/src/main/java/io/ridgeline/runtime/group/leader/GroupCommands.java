@@ -22,7 +22,6 @@ import io.ridgeline.engine.group.leader.GroupLeader;
 import io.ridgeline.runtime.access.FairShare;
 import io.ridgeline.runtime.group.feed.GroupOrigin;
 import io.ridgeline.runtime.group.feed.GroupSelection;
-import java.util.Map;
 import java.util.Objects;
 
 /// Carries out one request on the leader's state. For the leader's thread; throws
@@ -33,6 +32,9 @@ final class GroupCommands {
             RetryPolicy.newBuilder().setAttempts(8).setBackoffMillis(100).setParkedMax(1).build();
     private static final RetryPolicy SHARED_RETRIES =
             EXCLUSIVE_RETRIES.toBuilder().setParkedMax(1_000).build();
+
+    private static final RetryPolicy BY_EVENT_RETRIES =
+            EXCLUSIVE_RETRIES.toBuilder().setParkedMax(GroupLeader.PARKED_EVENTS_MAX).build();
 
     private final GroupLeader leader;
     private final GroupStatuses statuses;
@@ -131,9 +133,10 @@ final class GroupCommands {
                     leader.groups().values().stream().filter(this::isAccessible).count(),
                     GroupLeader.GROUPS_MAX - leader.groups().size());
         }
-        RetryPolicy retries =
-                (wanted.isShared() ? SHARED_RETRIES : EXCLUSIVE_RETRIES)
-                        .toBuilder().mergeFrom(create.getRetries()).build();
+        if (wanted.isByEvent() && !GroupStream.hasFinishedUpgrade(statuses.context())) {
+            throw GroupRefusals.unfinishedUpgrade(create.getGroup());
+        }
+        RetryPolicy retries = merged(defaults(wanted), create, wanted);
         Group group =
                 leader.create(
                         create.getGroup(),
@@ -144,23 +147,42 @@ final class GroupCommands {
         return change(group, true);
     }
 
+    private static RetryPolicy defaults(GroupSelection selection) {
+        return switch (selection.definition().getMode()) {
+            case GROUP_MODE_BY_EVENT -> BY_EVENT_RETRIES;
+            case GROUP_MODE_SHARED -> SHARED_RETRIES;
+            case GROUP_MODE_EXCLUSIVE, GROUP_MODE_UNSPECIFIED, UNRECOGNIZED -> EXCLUSIVE_RETRIES;
+        };
+    }
+
+    private static RetryPolicy merged(
+            RetryPolicy before, CreateGroupRequest create, GroupSelection selection) {
+        GroupRefusals.requireAtMost(
+                "retries.parked_max",
+                create.getRetries().getParkedMax(),
+                (selection.isByEvent() ? BY_EVENT_RETRIES : SHARED_RETRIES).getParkedMax());
+        return before.toBuilder()
+                .mergeFrom(create.getRetries())
+                .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                .build();
+    }
+
     private GroupChange update(Group group, CreateGroupRequest create, GroupSelection wanted) {
         GroupSelection stored = GroupSelection.of(group.settings());
-        if (create.hasDefinition() && !stored.hasSameEventsAndMode(wanted)) {
+        boolean hasOtherAffinity =
+                stored.definition().getAffinity() != wanted.definition().getAffinity();
+        if (create.hasDefinition()
+                && (!stored.hasSameEventsAndMode(wanted)
+                        || (hasOtherAffinity && !create.getExpectExisting()))) {
             throw GroupRefusals.otherDefinition(group.name(), stored, wanted);
         }
         RetryPolicy before = GroupStatuses.retries(group.settings());
-        RetryPolicy after =
-                before.toBuilder()
-                        .mergeFrom(create.getRetries())
-                        .setUnknownFields(UnknownFieldSet.getDefaultInstance())
-                        .build();
-        Map<String, String> labels = wanted.definition().getLabelsMap();
-        boolean hasNewLabels =
-                !labels.isEmpty() && !labels.equals(stored.definition().getLabelsMap());
-        boolean isChanged = hasNewLabels || !after.equals(before);
+        RetryPolicy after = merged(before, create, stored);
+        GroupSelection updated = create.hasDefinition() ? stored.updatedBy(wanted) : stored;
+        boolean isChanged =
+                !updated.definition().equals(stored.definition()) || !after.equals(before);
         if (isChanged) {
-            group.setSettings((hasNewLabels ? wanted : stored).settings(after));
+            group.setSettings(updated.settings(after));
         }
         return change(group, isChanged);
     }

@@ -105,9 +105,10 @@ final class GroupLag {
                 : found.events();
     }
 
-    /// {@return the events that wait in parked streams, behind the checkpoints}
+    /// {@return the events that wait in parked streams, behind the checkpoints} A group by event
+    /// has no search for them.
     private long parkedEvents() {
-        int streams = group.parked().all().size();
+        int streams = group.parkedCount() + group.retryingCount();
         if (streams == 0 || parkedLag == null) {
             return streams;
         }
@@ -115,7 +116,7 @@ final class GroupLag {
     }
 
     private int retryingStreams() {
-        return group.parked().all().size() - group.parked().parkedCount();
+        return group.retryingCount();
     }
 
     void sample(long nowNanos) {

@@ -63,6 +63,14 @@ public final class GroupRefusals {
                 Map.of("group", group, "exists", "true"));
     }
 
+    static RefusedException unfinishedUpgrade(String group) {
+        return of(
+                ErrorCode.COMMAND_REFUSED,
+                group,
+                "cannot create group %s: the last release could not read a group by event; run 'ridgeline upgrade finish' first"
+                        .formatted(group));
+    }
+
     static RefusedException tooManyGroups(String group) {
         return of(
                 ErrorCode.COMMAND_REFUSED,
@@ -101,16 +109,21 @@ public final class GroupRefusals {
         return of(
                 ErrorCode.GROUP_BLOCKED,
                 group.name(),
-                "group %1$s has stopped at its limit of parked streams; see 'ridgeline group parked %1$s'"
-                        .formatted(group.name()));
+                "group %1$s has stopped at its limit of parked %2$s; see 'ridgeline group parked %1$s'"
+                        .formatted(
+                                group.name(), group.settings().isByEvent() ? "events" : "streams"));
     }
 
     static RefusedException parked(Group group, ParkedStream parked) {
         String stream = parked.stream().stream();
         return RefusedException.of(
                 ErrorCode.GROUP_BLOCKED,
-                "group %1$s has parked stream %2$s at version %3$d; see 'ridgeline group parked %1$s'"
-                        .formatted(group.name(), stream, parked.version()),
+                "group %1$s has parked %4$s %2$s at version %3$d; see 'ridgeline group parked %1$s'"
+                        .formatted(
+                                group.name(),
+                                stream,
+                                parked.version(),
+                                group.settings().isByEvent() ? "the event of stream" : "stream"),
                 Map.of("group", group.name(), "stream", stream));
     }
 

@@ -49,7 +49,7 @@ record GroupStatuses(NodeContext context, LagMonitor lags) {
                         .setCheckpointOrdinal(checkpoint)
                         .setCheckpointMicros(
                                 Ordinals.isTimed(checkpoint) ? Ordinals.toMicros(checkpoint) : 0)
-                        .setParkedStreams(group.parked().parkedCount())
+                        .setParkedStreams(group.parkedCount())
                         .setMemberCount(group.members().size())
                         .setBusyMillis(
                                 group.members().stream()

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.group.leader;
 
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.group.leader.GroupLeader;
 import io.ridgeline.engine.group.leader.GroupLog;
 import io.ridgeline.runtime.access.InternalStreams;
@@ -55,6 +56,12 @@ final class GroupStream {
         register = new Register(context, KEY, CONTENT_TYPE, UNKNOWN);
         this.reads = reads;
         this.history = history;
+    }
+
+    /// {@return whether the stream may have records that the last release cannot read}
+    static boolean hasFinishedUpgrade(NodeContext context) {
+        return context.partitions().ofKey(KEY.partitionKey()).published().logVersion()
+                >= Protocol.SAFE_DELETION;
     }
 
     Partition partition() {

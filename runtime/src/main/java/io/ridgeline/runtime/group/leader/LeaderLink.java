@@ -88,6 +88,11 @@ public final class LeaderLink {
         return loop;
     }
 
+    /// {@return whether no node runs an earlier release any more}
+    public boolean hasFinishedUpgrade() {
+        return GroupStream.hasFinishedUpgrade(context);
+    }
+
     /// Sends a report, which may be lost.
     public void send(Report report) {
         for (NodeId node : candidates()) {

@@ -95,7 +95,11 @@ public record LeaderRequest(
     /// {@return a request without places}
     public static LeaderRequest of(Kind kind, MessageLite message, List<String> prefixes) {
         return new LeaderRequest(
-                kind, message.toByteString(), prefixes, null, new GroupPlaces.Write(-1, List.of()));
+                kind,
+                message.toByteString(),
+                prefixes,
+                null,
+                new GroupPlaces.Write(-1, List.of(), -1));
     }
 
     public LeaderRequest with(GroupOrigin start) {
@@ -129,6 +133,8 @@ public record LeaderRequest(
         }
         out.zigzag(write.ordinal());
         GroupCodec.list(write.streams(), out, GroupCodec::stream);
+        // Earlier releases end before it.
+        out.zigzag(write.firstOrdinal());
     }
 
     static LeaderRequest decode(ByteReader in) {
@@ -137,6 +143,9 @@ public record LeaderRequest(
                 ByteString.copyFrom(GroupCodec.bytes(in)),
                 in.strings(),
                 in.flag() ? GroupOrigin.of(in.zigzag(), GroupCodec.bytes(in)) : null,
-                new GroupPlaces.Write(in.zigzag(), GroupCodec.list(in, GroupCodec::stream)));
+                new GroupPlaces.Write(
+                        in.zigzag(),
+                        GroupCodec.list(in, GroupCodec::stream),
+                        in.remaining() > 0 ? in.zigzag() : -1));
     }
 }

@@ -14,11 +14,17 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// Lists the parked streams of a group, and lets them go on (G7). For the leader's thread.
+/// Lists the parked streams or events of a group, and lets them go on (G7). For the leader's
+/// thread.
 final class ParkedCommands {
     private static final int DEFAULT_LIMIT = 100;
+
+    /// The number of events in the answer to a command.
+    private static final int DESCRIBED_MAX = 1_000;
 
     /// No name contains a control character.
     private static final String SEPARATOR = "\n";
@@ -26,98 +32,135 @@ final class ParkedCommands {
     private ParkedCommands() {}
 
     static ListParkedStreamsResponse list(Group group, ListParkedStreamsRequest request) {
-        NavigableMap<StreamKey, ParkedStream> all = group.parked().all();
         int limit = request.getLimit() == 0 ? DEFAULT_LIMIT : request.getLimit();
+        boolean isByEvent = group.settings().isByEvent();
         List<ParkedStream> page =
-                (request.getPageToken().isEmpty()
-                                ? all
-                                : all.tailMap(streamOf(request.getPageToken()), false))
-                        .values().stream()
-                                .filter(ParkedStream::isParked)
-                                .limit(limit + 1L)
-                                .toList();
+                after(group, request.getPageToken())
+                        .filter(each ->
+                                each.isParked() || (isByEvent && request.getIncludeRetrying()))
+                        .limit(limit + 1L)
+                        .toList();
         ListParkedStreamsResponse.Builder response = ListParkedStreamsResponse.newBuilder();
         page.stream().limit(limit).forEach(stream -> response.addStreams(describe(stream)));
         if (page.size() > limit) {
-            StreamKey last = page.get(limit - 1).stream();
+            ParkedStream last = page.get(limit - 1);
             response.setNextPageToken(
-                    Base64.getUrlEncoder()
-                            .withoutPadding()
-                            .encodeToString(
-                                    (last.partitionKey() + SEPARATOR + last.stream())
-                                            .getBytes(StandardCharsets.UTF_8)));
+                    isByEvent ? Long.toString(last.ordinal()) : tokenOf(last.stream()));
         }
         return response.build();
     }
 
-    private static StreamKey streamOf(String token) {
+    /// @param token empty for all
+    private static Stream<ParkedStream> after(Group group, String token) {
+        NavigableMap<StreamKey, ParkedStream> streams = group.parked().all();
         try {
-            String[] names =
-                    new String(Base64.getUrlDecoder().decode(token), StandardCharsets.UTF_8)
-                            .split(SEPARATOR, -1);
-            return new StreamKey(names[0], names[1]);
+            return group.settings().isByEvent()
+                    ? group.parkedEvents()
+                            .unhandledAfter(token.isEmpty() ? -1 : Long.parseLong(token))
+                    : (token.isEmpty() ? streams : streams.tailMap(streamOf(token), false))
+                            .values().stream();
         } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
             throw RefusedException.invalid("page_token", "is not from an earlier page");
         }
     }
 
+    private static String tokenOf(StreamKey stream) {
+        return Base64.getUrlEncoder()
+                .withoutPadding()
+                .encodeToString(
+                        (stream.partitionKey() + SEPARATOR + stream.stream())
+                                .getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static StreamKey streamOf(String token) {
+        String[] names =
+                new String(Base64.getUrlDecoder().decode(token), StandardCharsets.UTF_8)
+                        .split(SEPARATOR, -1);
+        return new StreamKey(names[0], names[1]);
+    }
+
     /// @param skips whether the failed events are left out
     static ParkedStreamsChange unpark(
             Group group, ParkedSelection selection, boolean skips, boolean isDryRun) {
-        List<ParkedStream> parked =
-                group.parked().all().values().stream().filter(ParkedStream::isParked).toList();
-        Map<String, List<ParkedStream>> byName =
-                parked.stream().collect(Collectors.groupingBy(each -> each.stream().stream()));
-        List<ParkedStream> selected =
-                selection.getAll()
-                        ? parked
-                        : selection.getStreamsList().stream()
-                                .map(item ->
-                                        find(
-                                                group,
-                                                byName.getOrDefault(item.getStream(), List.of()),
-                                                item))
-                                .distinct()
-                                .toList();
+        if (selection.getLimit() != 0 && !(selection.getAll() && group.settings().isByEvent())) {
+            throw RefusedException.invalid(
+                    "selection.limit", "is only for all events of a group by event");
+        }
+        Stream<ParkedStream> parked = after(group, "").filter(ParkedStream::isParked);
+        List<ParkedStream> selected;
+        if (selection.getAll()) {
+            selected =
+                    parked.limit(
+                                    selection.getLimit() == 0
+                                            ? Long.MAX_VALUE
+                                            : Integer.toUnsignedLong(selection.getLimit()))
+                            .toList();
+        } else {
+            Map<String, List<ParkedStream>> byName =
+                    parked.collect(Collectors.groupingBy(each -> each.stream().stream()));
+            selected =
+                    selection.getStreamsList().stream()
+                            .distinct()
+                            .flatMap(item ->
+                                    find(
+                                            group,
+                                            byName.getOrDefault(item.getStream(), List.of()),
+                                            item)
+                                            .stream())
+                            .distinct()
+                            .toList();
+        }
         if (!isDryRun && !selected.isEmpty()) {
             group.unpark(selected, skips);
         }
         ParkedStreamsChange.Builder change = ParkedStreamsChange.newBuilder();
-        selected.forEach(stream -> change.addStreams(describe(stream)));
+        selected.stream()
+                .limit(DESCRIBED_MAX)
+                .forEach(stream -> change.addStreams(describe(stream)));
+        if (group.settings().isByEvent()) {
+            change.setEvents(selected.size());
+        }
         return change.build();
     }
 
-    private static ParkedStream find(
+    /// @param named those whose stream has the name of the item, the oldest first
+    private static List<ParkedStream> find(
             Group group, List<ParkedStream> named, ParkedSelection.Item item) {
+        String key = item.getPartitionKey();
+        if (key.isEmpty()) {
+            requireOneKey(named, item);
+        }
+        Predicate<ParkedStream> hasKey =
+                each -> key.isEmpty() || key.equals(each.stream().partitionKey());
         List<ParkedStream> found =
                 named.stream()
                         .filter(each ->
-                                item.getPartitionKey().isEmpty()
-                                        || item.getPartitionKey()
-                                                .equals(each.stream().partitionKey()))
+                                (!item.hasVersion() || item.getVersion() == each.version())
+                                        && hasKey.test(each))
                         .toList();
-        if (found.size() > 1) {
+        if (!found.isEmpty()) {
+            return found;
+        }
+        ParkedStream other = named.stream().filter(hasKey).findFirst().orElse(null);
+        throw GroupRefusals.of(
+                ErrorCode.NOT_FOUND,
+                group.name(),
+                other == null
+                        ? "stream %s is not parked in group %s"
+                                .formatted(item.getStream(), group.name())
+                        : "stream %s is parked at version %d, not at %d"
+                                .formatted(item.getStream(), other.version(), item.getVersion()));
+    }
+
+    private static void requireOneKey(List<ParkedStream> named, ParkedSelection.Item item) {
+        if (named.stream().anyMatch(each -> !each.stream().equals(named.getFirst().stream()))) {
             throw RefusedException.invalid(
                     "selection.streams.partition_key",
                     "is needed, because stream %s is parked under %d keys"
-                            .formatted(item.getStream(), found.size()));
-        } else if (found.isEmpty()) {
-            throw GroupRefusals.of(
-                    ErrorCode.NOT_FOUND,
-                    group.name(),
-                    "stream %s is not parked in group %s"
-                            .formatted(item.getStream(), group.name()));
-        } else if (item.hasVersion() && item.getVersion() != found.getFirst().version()) {
-            throw GroupRefusals.of(
-                    ErrorCode.NOT_FOUND,
-                    group.name(),
-                    "stream %s is parked at version %d, not at %d"
                             .formatted(
                                     item.getStream(),
-                                    found.getFirst().version(),
-                                    item.getVersion()));
+                                    named.stream().map(ParkedStream::stream).distinct().count()));
         }
-        return found.getFirst();
     }
 
     private static io.ridgeline.api.v1.ParkedStream describe(ParkedStream parked) {

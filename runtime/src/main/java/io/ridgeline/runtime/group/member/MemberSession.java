@@ -5,6 +5,7 @@ import static io.ridgeline.runtime.group.leader.GroupRefusals.requireAtMost;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.api.v1.GroupStatus;
+import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.GroupTimings;
 import io.ridgeline.engine.group.Report;
 import io.ridgeline.engine.group.dispatch.Batch;
@@ -29,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 final class MemberSession implements Dispatcher.Host {
     private static final int DEFAULT_BATCH_EVENTS = 100;
     private static final int BATCH_EVENTS_MAX = 4_096;
-    private static final int BATCHES_MAX = 256;
+    private static final int BATCHES_MAX = 1_000;
     private static final int NAME_LENGTH_MAX = 100;
     private static final int ERROR_LENGTH_MAX = 500;
 
@@ -54,8 +55,8 @@ final class MemberSession implements Dispatcher.Host {
             throw GroupRefusals.replaced(group);
         }
         GroupSelection selection = GroupSelection.of(status.getDefinition());
-        if (join.getStoresPosition()
-                && (selection.isShared() || status.getRetries().getParkedMax() > 1)) {
+        GroupSettings settings = selection.settings(status.getRetries());
+        if (join.getStoresPosition() && (settings.isShared() || settings.parkedMax() > 1)) {
             throw RefusedException.invalid(
                     "join.stores_position",
                     "needs an exclusive group that stops at a failed event, unlike group %s; store a version for each stream instead"
@@ -67,13 +68,7 @@ final class MemberSession implements Dispatcher.Host {
                         Math.max(1, join.getBatches()),
                         join.getBatchEvents() == 0 ? DEFAULT_BATCH_EVENTS : join.getBatchEvents(),
                         join.getStoresPosition());
-        dispatcher =
-                new Dispatcher(
-                        this,
-                        session,
-                        selection.settings(status.getRetries()),
-                        options,
-                        System.nanoTime());
+        dispatcher = new Dispatcher(this, session, settings, options, System.nanoTime());
         send(
                 ConsumeResponse.newBuilder()
                         .setJoined(

@@ -65,7 +65,7 @@ const GROUP_COLUMNS = [
   ['Mode', (each) => each.mode],
   ['Members', (each) => count(each.memberCount), 'number'],
   ...FIGURES,
-  ['Parked streams', ({ parkedStreams }) => (parkedStreams ? badge(count(parkedStreams), 'warning') : '–'), 'number'],
+  ['Parked', ({ parkedStreams }) => (parkedStreams ? badge(count(parkedStreams), 'warning') : '–'), 'number'],
 ];
 
 /** @type {Column<Member>[]} */
@@ -171,10 +171,10 @@ function oneGroup(context) {
       <div id="outcome" tabindex="-1" aria-live="polite">${outcome(run, send, cancel)}</div>
       <section id="parked" class="card">
         <div class="heading">
-          <h2>Parked streams <small>${count(details.parkedStreams)} of at most ${count(details.maxParked)}</small></h2>
+          <h2>Parked ${unitOf(details)}s <small>${count(details.parkedStreams)} of at most ${count(details.maxParked)}</small></h2>
           ${session.mayOperate && details.parkedStreams ? unparkButtons(' all', { all: true }) : nothing}
         </div>
-        ${table('Parked streams', parkedColumns, details.parked, page ? 'No further streams are parked.' : 'No stream is parked.')}
+        ${table(`Parked ${unitOf(details)}s`, parkedColumns, details.parked, page ? `No further ${unitOf(details)}s are parked.` : `No ${unitOf(details)} is parked.`)}
         ${pageLinks(details, page)}
       </section>
       <section id="members" class="card">
@@ -196,10 +196,18 @@ const summary = (details) => facts([
 function obstacles(details) {
   return [
     details.pauseReason && `The group is paused (${details.pauseReason}).`,
-    details.state === 'STOPPED' && 'The group has reached its limit of parked streams. It goes on when one is retried or skipped.',
+    details.state === 'STOPPED' && 'The group has parked as much as it may. It goes on after a retry or a skip.',
     details.problem && `The leader cannot read events: ${details.problem}.`,
-    details.retryingStreams && `Catching up after a retry or a skip: ${counted(details.retryingStreams, 'stream')}.`,
+    details.retryingStreams && `Catching up after a retry or a skip: ${counted(details.retryingStreams, unitOf(details))}.`,
   ].filter(Boolean);
+}
+
+/**
+ * @param {Group} group
+ * @returns {string} the kind of thing that it parks
+ */
+function unitOf(group) {
+  return group.mode === 'by-event' ? 'event' : 'stream';
 }
 
 /**

@@ -1,0 +1,93 @@
+package io.ridgeline.kurrentdb.persistent;
+
+import com.google.protobuf.ByteString;
+import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.api.v1.ConsumeResponse;
+import io.ridgeline.api.v1.RecordedEvent;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.SequencedSet;
+import java.util.function.Predicate;
+
+/// The open events of a consumer of a work queue. Each is a batch of its own, so its verdict is an
+/// answer at once.
+final class OpenWorkItems implements Unanswered {
+    /// @param isFirst whether the consumer has got no event before
+    private record Item(
+            ByteString id, long batch, long generation, long sentAtNanos, boolean isFirst) {}
+
+    private final Predicate<RecordedEvent> isBeforeStart;
+
+    /// The oldest first.
+    private final SequencedSet<Item> open = new LinkedHashSet<>();
+
+    private final List<ConsumeRequest.Ack> answers = new ArrayList<>();
+    private boolean hasSent;
+
+    /// @param isBeforeStart selects events that count as handled
+    OpenWorkItems(Predicate<RecordedEvent> isBeforeStart) {
+        this.isBeforeStart = isBeforeStart;
+    }
+
+    @Override
+    public List<RecordedEvent> open(ConsumeResponse.Batch batch, long nowNanos) {
+        RecordedEvent event = batch.getEvents(0);
+        Item item =
+                new Item(event.getId(), batch.getId(), batch.getGeneration(), nowNanos, !hasSent);
+        if (isBeforeStart.test(event)) {
+            answer(item, Verdict.HANDLED, "");
+            return List.of();
+        }
+        open.add(item);
+        hasSent = true;
+        return List.of(event);
+    }
+
+    @Override
+    public void settle(ByteString id, Verdict verdict, String reason) {
+        open.stream()
+                .filter(item -> item.id.equals(id))
+                .findFirst()
+                .ifPresent(item -> answer(item, verdict, reason));
+    }
+
+    private void answer(Item item, Verdict verdict, String reason) {
+        open.remove(item);
+        ConsumeRequest.Ack.Builder ack =
+                ConsumeRequest.Ack.newBuilder().setBatch(item.batch).setGeneration(item.generation);
+        if (verdict == Verdict.HANDLED) {
+            ack.setHandled(1);
+        } else {
+            ack.setError(reason).setPark(verdict == Verdict.PARK);
+        }
+        answers.add(ack.build());
+    }
+
+    @Override
+    public OptionalLong openSinceNanos() {
+        return open.isEmpty() ? OptionalLong.empty() : OptionalLong.of(open.getFirst().sentAtNanos);
+    }
+
+    @Override
+    public void failUnsettled(long sentUpToNanos, String reason) {
+        while (!open.isEmpty() && sentUpToNanos - open.getFirst().sentAtNanos >= 0) {
+            answer(open.getFirst(), Verdict.RETRY, reason);
+        }
+    }
+
+    @Override
+    public List<ConsumeRequest.Ack> takeAnswers() {
+        List<ConsumeRequest.Ack> due = List.copyOf(answers);
+        answers.clear();
+        return due;
+    }
+
+    /// A busy consumer always leaves with open events. One that ends its consumers soon is the
+    /// oldest, and so the first that the next one gets.
+    @Override
+    public Departure leave() {
+        return new Departure(takeAnswers(), !open.isEmpty() && open.getFirst().isFirst);
+    }
+}
