@@ -1,6 +1,7 @@
 package io.ridgeline.simulation.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.ridgeline.simulation.plan.PlanGenerator;
 import io.ridgeline.simulation.plan.SimPlan;
@@ -45,6 +46,13 @@ class GroupSimulation {
                         "group.passedWithoutEvents",
                         "splits",
                         "clockJumps");
+    }
+
+    /// A member parks an event at the new leader, and then reports its checkpoint to the deposed
+    /// one.
+    @Test
+    void aDeposedLeaderDoesNotTakeAParkedEventForHandled() {
+        assertThatNoException().isThrownBy(() -> GroupWorkload.runOnModel(289, coverage));
     }
 
     @Test

@@ -189,6 +189,11 @@ public final class GroupLeader {
             group.handledEvents += report.activity().handled() - member.activity.handled();
             group.failures += report.activity().failures() - member.activity.failures();
         }
+        // The reports in between may have told a later leader of parked events, which this one
+        // would
+        // take for handled (G16).
+        wantsConfirmation |=
+                group.settings().isByEvent() && report.sequence() > member.sequence + 1;
         member.sequence = report.sequence();
         member.sentAtNanos = report.sentAtNanos();
         member.revision = report.revision();
