@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -29,6 +30,8 @@ final class GroupsTable {
     private static final int NODES = 3;
     private static final int TURNS = 5;
     private static final int SLEEPING_MEMBERS = 8;
+    private static final String JOBS = "jobs";
+    private static final int SLEEPERS_EVENTS = 100_000;
     private static final int IDLE_GROUPS = 1_000;
     private static final int MEMBERS_PER_CLIENT = 50;
     private static final int BACKLOG = 1_000_000;
@@ -60,7 +63,13 @@ final class GroupsTable {
                 RidgelineClient client = cluster.connect()) {
             OrderTable.fill(client);
             compareWithSubscription(client);
-            compareSleepers(client);
+            compareSleepers(
+                    "eight members whose handler sleeps 5 ms, to one", client, Group::shared);
+            fill(client, JOBS, SLEEPERS_EVENTS);
+            compareSleepers(
+                    "the same in a group by event, on one stream",
+                    client,
+                    group -> group.source(Source.stream(JOBS)).byEvent());
             measurePause(cluster, client, "KILL", "killed", "2 s");
             measurePause(cluster, client, "STOP", "frozen", "10 s");
             measureBacklog(cluster, client);
@@ -72,6 +81,14 @@ final class GroupsTable {
     private RidgelineCluster start(String name, int nodes) throws IOException {
         return RidgelineCluster.trained(
                 root, Files.createDirectory(folder.resolve(name)), nodes, 1);
+    }
+
+    private static void fill(RidgelineClient client, String stream, int events) {
+        for (int appended = 0; appended < events; appended += EVENTS_PER_APPEND) {
+            Append append = client.append(stream);
+            IntStream.range(0, EVENTS_PER_APPEND).forEach(_ -> append.event("Measured", "{}"));
+            append.send();
+        }
     }
 
     private String newName() {
@@ -130,27 +147,29 @@ final class GroupsTable {
         }
     }
 
-    private void compareSleepers(RidgelineClient client) throws IOException {
+    private void compareSleepers(
+            String row, RidgelineClient client, UnaryOperator<Group> definition)
+            throws IOException {
         List<Measurement> medians =
                 Turns.take(
                         "eight members, one",
                         3,
-                        _ -> sleep(client, SLEEPING_MEMBERS),
-                        _ -> sleep(client, 1));
+                        _ -> sleep(client, definition, SLEEPING_MEMBERS),
+                        _ -> sleep(client, definition, 1));
         double eight = medians.getFirst().perSecond();
         double one = medians.getLast().perSecond();
         rows.append(
-                "| eight members whose handler sleeps 5 ms, to one | %,.0f/s | %,.0f/s | %.2f | 7 |%n"
-                        .formatted(eight, one, eight / one));
+                "| %s | %,.0f/s | %,.0f/s | %.2f | 7 |%n".formatted(row, eight, one, eight / one));
     }
 
-    private Measurement sleep(RidgelineClient client, int count) throws IOException {
+    private Measurement sleep(RidgelineClient client, UnaryOperator<Group> definition, int count)
+            throws IOException {
         String name = newName();
         LongAdder handled = new LongAdder();
         List<GroupMember> members =
                 Stream.generate(() ->
-                                client.group(name)
-                                        .shared()
+                                definition
+                                        .apply(client.group(name))
                                         .start(_ -> {
                                             Thread.sleep(5);
                                             handled.increment();
@@ -236,11 +255,7 @@ final class GroupsTable {
                         .attempts(1)
                         .listener(QUIET)
                         .start(handler)) {
-            for (int appended = 0; appended < BACKLOG; appended += EVENTS_PER_APPEND) {
-                Append append = client.append("backlog-long");
-                IntStream.range(0, EVENTS_PER_APPEND).forEach(_ -> append.event("Measured", "{}"));
-                append.send();
-            }
+            fill(client, "backlog-long", BACKLOG);
             client.group(name)
                     .await(
                             client.append("backlog-other")

@@ -227,6 +227,29 @@ class RetentionIT {
     }
 
     @Test
+    void aRuleWaitsForTheParkedEventsOfAGroupByEvent() {
+        append("queued", 6);
+        try (GroupMember _ =
+                client.group("queue")
+                        .streamPrefix("queued")
+                        .byEvent()
+                        .attempts(1)
+                        .listener(new GroupMember.Listener() {})
+                        .start(event -> {
+                            if (event.version() == 2 || event.version() == 4) {
+                                throw new IllegalStateException("no");
+                            }
+                        })) {
+            client.retention().set(RetentionRule.ofPrefix("queued").withMaxCount(1));
+            awaitVersions("queued", 2L, 3L, 4L, 5L);
+            client.groups().skip("queue", ParkedSelection.event("queued", "", 2), false);
+            awaitVersions("queued", 4L, 5L);
+            client.groups().skip("queue", ParkedSelection.ALL, false);
+            awaitVersions("queued", 5L);
+        }
+    }
+
+    @Test
     void aGroupHoldsBackOnlyWhatItSelects() {
         client.group("idle").source(Source.stream("some-held")).create();
         client.group("typed").streamPrefix("some-").type("Ordered").create();

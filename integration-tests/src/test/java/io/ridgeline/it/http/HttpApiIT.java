@@ -533,6 +533,27 @@ class HttpApiIT {
         problem(http.given().post("/groups/unknown/members"), 404, "NOT_FOUND");
     }
 
+    @Test
+    void aFailedEventOfAGroupByEventHoldsBackNoOther() {
+        http.append("/streams/jobs", "[{'type':'A'},{'type':'B'},{'type':'C'}]");
+        json(
+                http.with("{'stream':'jobs','mode':'by-event','affinity':'all','attempts':1}")
+                        .put("/groups/jobs"),
+                200);
+        String member =
+                "/groups/jobs/members/"
+                        + json(http.with("{}").post("/groups/jobs/members"), 201)
+                                .get("member")
+                                .asText();
+        ack(member, fetch(member), ",'handled':0,'error':'no'").then().statusCode(204);
+        assertThat(Http.types(fetch(member))).containsExactly("B", "C");
+        http.given().delete(member).then().statusCode(204);
+        problem(
+                http.with("{'mode':'shared','affinity':'all'}").put("/groups/other"),
+                400,
+                "INVALID_REQUEST");
+    }
+
     private static String join(String options) {
         return "/groups/work/members/"
                 + json(http.with(options).post("/groups/work/members"), 201).get("member").asText();

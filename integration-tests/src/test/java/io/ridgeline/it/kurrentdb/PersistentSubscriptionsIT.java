@@ -22,6 +22,7 @@ import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.ParkedStream;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import java.time.Duration;
@@ -220,6 +221,12 @@ class PersistentSubscriptionsIT {
                         "fail-skip@0/0",
                         "fail-park@0/0",
                         "fail-ok@0/0");
+        until(() ->
+                assertThat(
+                                Cli.inThisJvm(node.data().resolve(".."), node.port())
+                                        .run("health")
+                                        .out())
+                        .contains("ridgeline.kurrentdb.work-queues=true"));
         seen.clear();
         isFixed.set(true);
         append("fail-park");

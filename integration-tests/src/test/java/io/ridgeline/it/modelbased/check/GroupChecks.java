@@ -36,7 +36,7 @@ public record GroupChecks(RidgelineClient client, GroupProgress group) {
                                     : group.isPaused()
                                             ? GroupStatus.State.PAUSED
                                             : GroupStatus.State.STOPPED);
-            long waiting = group.waiting().size();
+            long waiting = group.lag();
             assertThat(status.lagEvents().orElse(-1))
                     .as("the lag of %s, which waits for %s", group, group.waiting())
                     .isBetween(waiting, waiting + storedNotices());
@@ -112,9 +112,11 @@ public record GroupChecks(RidgelineClient client, GroupProgress group) {
         expected.stream()
                 .collect(
                         Collectors.groupingBy(event ->
-                                group.definition().isShared()
-                                        ? event.stream().toString()
-                                        : "the cluster"))
+                                switch (group.definition().mode()) {
+                                    case EXCLUSIVE -> "the cluster";
+                                    case SHARED -> event.stream().toString();
+                                    case BY_EVENT -> event.toString();
+                                }))
                 .forEach((scope, events) ->
                         assertThat(first.keySet())
                                 .as("the order of %s in %s", scope, group)

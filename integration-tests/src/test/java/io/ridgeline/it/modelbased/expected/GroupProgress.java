@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +23,7 @@ public final class GroupProgress {
     /// The events that an operator has ever made the group leave out.
     private final Set<Event> everLeftOut = new HashSet<>();
 
-    private final Map<StreamId, Event> parked = new LinkedHashMap<>();
+    private final Set<Event> parked = new LinkedHashSet<>();
     private final Set<StreamId> dueNotices = new HashSet<>();
     private boolean isPaused;
 
@@ -36,7 +37,7 @@ public final class GroupProgress {
         copy.passed.addAll(passed);
         copy.everHandled.addAll(everHandled);
         copy.everLeftOut.addAll(everLeftOut);
-        copy.parked.putAll(parked);
+        copy.parked.addAll(parked);
         copy.dueNotices.addAll(dueNotices);
         copy.isPaused = isPaused;
         return copy;
@@ -60,16 +61,32 @@ public final class GroupProgress {
 
     /// {@return whether members get events} An exclusive group stops at its first parked stream.
     public boolean isRunning() {
-        return !isPaused && (definition.isShared() || parked.isEmpty());
+        return !isPaused
+                && (definition.mode() != GroupDefinition.Mode.EXCLUSIVE || parked.isEmpty());
     }
 
-    /// {@return the failed event of each parked stream}
+    /// {@return the parked events, or the failed event of each parked stream}
     public List<Event> parked() {
-        return List.copyOf(parked.values());
+        return List.copyOf(parked);
     }
 
-    public boolean isParked(StreamId stream) {
-        return parked.containsKey(stream);
+    private boolean hasParkedIn(StreamId stream) {
+        return parked.stream().anyMatch(event -> event.stream().equals(stream));
+    }
+
+    /// {@return whether later events of a stream wait for a parked one}
+    private boolean isParked(StreamId stream) {
+        return !definition.isByEvent() && hasParkedIn(stream);
+    }
+
+    /// {@return its lag, without notices} A parked event counts in a group by event even after it
+    /// is deleted.
+    public long lag() {
+        Set<Event> counted = new HashSet<>(waiting());
+        if (definition.isByEvent()) {
+            counted.addAll(parked);
+        }
+        return counted.size();
     }
 
     /// {@return the events that it has yet to handle, also in parked streams}
@@ -81,7 +98,7 @@ public final class GroupProgress {
 
     /// {@return whether it has yet to pass an event of a stream that it selects, or a placeholder}
     boolean isBehindIn(StreamId stream) {
-        return isParked(stream)
+        return hasParkedIn(stream)
                 || (definition.covers(stream)
                         && events.present(stream).stream()
                                 .anyMatch(event ->
@@ -107,13 +124,13 @@ public final class GroupProgress {
         List<Event> delivered = new ArrayList<>();
         List<Event> waiting = waiting();
         for (Event event : events.present()) {
-            if (!isRunning() || isParked(event.stream())) {
+            if (!isRunning() || isParked(event.stream()) || parked.contains(event)) {
                 continue;
             }
             if (waiting.contains(event)) {
                 delivered.add(event);
                 if (fails.test(event)) {
-                    parked.put(event.stream(), event);
+                    parked.add(event);
                     continue;
                 }
                 everHandled.add(event);
@@ -141,7 +158,7 @@ public final class GroupProgress {
     /// Lets all parked streams go on, with or after their failed events.
     public void unpark(boolean skips) {
         if (skips) {
-            leaveOut(parked.values());
+            leaveOut(parked);
         }
         parked.clear();
     }

@@ -219,7 +219,9 @@ public record CliFront(String servers, Path folder) implements Front {
                 "group",
                 "create",
                 group.name(),
-                when(group.isShared(), "--mode=shared"),
+                when(
+                        group.mode() != GroupDefinition.Mode.EXCLUSIVE,
+                        "--mode=" + group.mode().text()),
                 key(group.key()),
                 option("--prefix", group.prefix()),
                 option("--type", group.type()),

@@ -173,7 +173,7 @@ public final class HttpFront implements Front {
     public void createGroup(GroupDefinition group, boolean fromEnd) {
         ObjectNode body =
                 JsonEvents.object()
-                        .put("mode", group.isShared() ? "shared" : "exclusive")
+                        .put("mode", group.mode().text())
                         .put("from", fromEnd ? "end" : "start")
                         .put("attempts", GroupDefinition.ATTEMPTS);
         ObjectNode filter = body.putObject("filter").put("erasureNotices", group.hasNotices());

@@ -195,7 +195,12 @@ public record JavaFront(RidgelineClient client) implements Front {
                         .source(group.key().isEmpty() ? Source.all() : Source.key(group.key()))
                         .from(start(fromEnd))
                         .attempts(GroupDefinition.ATTEMPTS);
-        made = group.isShared() ? made.shared() : made.exclusive();
+        made =
+                switch (group.mode()) {
+                    case EXCLUSIVE -> made.exclusive();
+                    case SHARED -> made.shared();
+                    case BY_EVENT -> made.byEvent();
+                };
         made = group.prefix().isEmpty() ? made : made.streamPrefix(group.prefix());
         made = group.type().isEmpty() ? made : made.type(group.type());
         (group.hasNotices() ? made.erasureNotices() : made).create();

@@ -193,7 +193,7 @@ public final class KurrentDbFront implements Front {
 
     @Override
     public void createGroup(GroupDefinition group, boolean fromEnd) {
-        NotOffered.unless(group.isShared() && group.type().isEmpty());
+        NotOffered.unless(group.mode() == GroupDefinition.Mode.SHARED && group.type().isEmpty());
         CreatePersistentSubscriptionToAllOptions options =
                 CreatePersistentSubscriptionToAllOptions.get()
                         .namedConsumerStrategy(NamedConsumerStrategy.PINNED)

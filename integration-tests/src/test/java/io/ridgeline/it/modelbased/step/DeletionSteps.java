@@ -147,7 +147,12 @@ final class DeletionSteps {
         Event event = run.choices().of(run.events().readable());
         GroupDefinition definition =
                 new GroupDefinition(
-                        "retrying", false, event.stream().key(), event.stream().name(), "", false);
+                        "retrying",
+                        GroupDefinition.Mode.EXCLUSIVE,
+                        event.stream().key(),
+                        event.stream().name(),
+                        "",
+                        false);
         Group group =
                 run.client()
                         .group(definition.name())

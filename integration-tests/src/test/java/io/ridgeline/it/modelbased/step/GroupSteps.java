@@ -35,7 +35,7 @@ final class GroupSteps {
         GroupDefinition definition =
                 new GroupDefinition(
                         name,
-                        !choices.oneIn(3),
+                        choices.of(List.of(GroupDefinition.Mode.values())),
                         choices.oneIn(5) ? "ann" : "",
                         choices.of(List.of("", "cart", "order-")),
                         choices.oneIn(4) ? choices.of(Draft.TYPES) : "",
