@@ -138,6 +138,15 @@ tests:
           - exp_labels: {subscriber: billing, severity: warning}
             exp_annotations: {summary: "A named subscriber has disconnected", runbook: "docs/operating/runbooks.md#ridgelinesubscribergone"}
   - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="LINK_REVISIONS_CHANGED"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineLinkRevisionsChanged, eval_time: 9m, exp_alerts: []}
+      - alertname: RidgelineLinkRevisionsChanged
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {code: LINK_REVISIONS_CHANGED, severity: warning}
+            exp_annotations: {summary: "The revisions of categories and types may have changed", runbook: "docs/operating/runbooks.md#ridgelinelinkrevisionschanged"}
+  - interval: 1m
     input_series: [{series: 'ridgeline_health_findings{code="SLOW_READERS"}', values: 0x4 1x9}]
     alert_rule_test:
       - {alertname: RidgelineSlowReaders, eval_time: 9m, exp_alerts: []}

@@ -164,6 +164,13 @@ groups:
         annotations:
           summary: A consumer group stays far behind
           runbook: docs/operating/runbooks.md#ridgelinegrouplagging
+      - alert: RidgelineLinkRevisionsChanged
+        expr: ridgeline_health_findings{code="LINK_REVISIONS_CHANGED"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The revisions of categories and types may have changed
+          runbook: docs/operating/runbooks.md#ridgelinelinkrevisionschanged
       - alert: RidgelineSlowReaders
         expr: ridgeline_health_findings{code="SLOW_READERS"} > 0
         for: 5m

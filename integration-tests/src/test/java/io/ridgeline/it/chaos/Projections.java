@@ -3,6 +3,7 @@ package io.ridgeline.it.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.client.Append;
+import io.ridgeline.client.EventData;
 import io.ridgeline.client.IndeterminateException;
 import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.NotFoundException;
@@ -19,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -35,7 +39,8 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /// Runs four instances of the example `postgres-projection` beside writers, and kills, freezes and
 /// stops them. Meanwhile, a partition is split and a stream is trimmed. In the end, its tables must
-/// have every amount once; an event out of order would be missing.
+/// have every amount once; an event out of order would be missing. A [JobQueue] gets the same
+/// events.
 final class Projections implements AutoCloseable {
     private static final int INSTANCES = 4;
     private static final int WRITERS = 3;
@@ -54,6 +59,8 @@ final class Projections implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Future<?>> tasks = new ArrayList<>();
     private final Map<String, Long> amounts = new ConcurrentSkipListMap<>();
+    private final JobQueue jobs;
+    private final Set<UUID> ids = ConcurrentHashMap.newKeySet();
     private final AtomicInteger appends = new AtomicInteger();
     private volatile boolean finishing;
 
@@ -75,6 +82,7 @@ final class Projections implements AutoCloseable {
                 GROUPS.stream()
                         .allMatch(
                                 group -> client.groups().status(group).memberCount() == INSTANCES));
+        jobs = new JobQueue(addresses);
         for (int i = 0; i < WRITERS; i++) {
             Random random = new Random(seeds.nextLong());
             repeat(() -> {
@@ -114,8 +122,12 @@ final class Projections implements AutoCloseable {
     }
 
     private void append(String stream, long amount) {
-        Append append = client.append(stream).event("Deposited", Long.toString(amount));
+        EventData event = EventData.json("Deposited", Long.toString(amount));
+        Append append = client.append(stream).event(event);
         eventually(() -> append.send() != null);
+        if (!stream.equals(TRIMMED)) {
+            ids.add(event.id());
+        }
         amounts.merge(stream, amount, Long::sum);
         appends.incrementAndGet();
     }
@@ -139,6 +151,7 @@ final class Projections implements AutoCloseable {
 
     private void disturb(Random random) throws Exception {
         TimeUnit.MILLISECONDS.sleep(1_000 + random.nextInt(3_000));
+        jobs.replaceMember(random);
         int victim = random.nextInt(INSTANCES);
         Command.Running instance = instances.get(victim);
         assertThat(instance.process().isAlive()).as(instance.err()).isTrue();
@@ -191,6 +204,8 @@ final class Projections implements AutoCloseable {
         assertThat(TestDatabase.query(database, "SELECT amount FROM type_total"))
                 .isEqualTo(
                         Long.toString(amounts.values().stream().mapToLong(Long::longValue).sum()));
+        eventually(() -> jobs.drain(client, PATIENCE));
+        jobs.requireHandled(ids);
         System.out.println("chaos: both groups have counted " + appends + " events once");
     }
 
@@ -200,6 +215,7 @@ final class Projections implements AutoCloseable {
         threads.shutdownNow();
         threads.close();
         instances.forEach(Command.Running::close);
+        jobs.close();
         client.close();
         server.close();
     }

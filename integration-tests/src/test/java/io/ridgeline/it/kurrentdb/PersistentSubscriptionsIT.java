@@ -311,6 +311,7 @@ class PersistentSubscriptionsIT {
         Consumer first = acknowledging();
         kurrent.subscribeToStream("managed", "mail", first).join();
         until(() -> assertThat(client.groups().status("mail--managed").members()).hasSize(1));
+        assertThat(kurrent.listToStream("managed").join().getFirst().getConnections()).hasSize(1);
         assertThatThrownBy(
                         () -> kurrent.subscribeToStream("managed", "mail", acknowledging()).join())
                 .hasMessageContaining("Maximum subscriptions reached");

@@ -3,6 +3,9 @@ package io.ridgeline.it.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kurrent.dbclient.KurrentDBClient;
+import io.kurrent.dbclient.KurrentDBConnectionString;
+import io.kurrent.dbclient.ReadStreamOptions;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.RetentionRule;
@@ -74,6 +77,7 @@ class DamagedStateIT {
                             Stream.of("closed-early", "closed-last")
                                     .map(stream -> count(client, stream)))
                     .containsOnly(0L);
+            readCategory(node);
             Awaitility.await()
                     .atMost(PATIENCE)
                     .untilAsserted(() ->
@@ -81,7 +85,8 @@ class DamagedStateIT {
                                     .contains(
                                             "RETENTION_PAUSED",
                                             "SCHEMAS_DAMAGED",
-                                            "GROUP_STOPPED"));
+                                            "GROUP_STOPPED",
+                                            "LINK_REVISIONS_CHANGED"));
             overwriteRules(client);
             overwriteSchemas(client);
             client.groups().resume("mail");
@@ -138,6 +143,26 @@ class DamagedStateIT {
                     .isInstanceOfSatisfying(
                             RidgelineException.class,
                             e -> assertThat(e.code()).isEqualTo(ErrorCode.STREAM_DELETED));
+        }
+    }
+
+    private static void readCategory(Node node) {
+        KurrentDBClient kurrent =
+                KurrentDBClient.create(
+                        KurrentDBConnectionString.parseOrThrow(
+                                "kurrentdb://127.0.0.1:"
+                                        + node.port()
+                                        + "?tls=false&defaultDeadline=60000"));
+        try {
+            assertThat(
+                            kurrent.readStream(
+                                            "$ce-order",
+                                            ReadStreamOptions.get().fromEnd().backwards())
+                                    .join()
+                                    .getEvents())
+                    .isNotEmpty();
+        } finally {
+            kurrent.shutdown().join();
         }
     }
 

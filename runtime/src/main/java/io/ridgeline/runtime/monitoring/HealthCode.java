@@ -60,6 +60,9 @@ enum HealthCode {
     GROUP_STREAMS_PARKED(
             false,
             "Find the errors with 'ridgeline group parked NAME', fix the handler, and run 'ridgeline group retry NAME --all'."),
+    LINK_REVISIONS_CHANGED(
+            false,
+            "Rebuild the projections that have stored such a revision before the loss. This finding ends after a day."),
     SLOW_READERS(
             false,
             "Find them with 'ridgeline subscribers'. The node disconnects them if others need the memory."),

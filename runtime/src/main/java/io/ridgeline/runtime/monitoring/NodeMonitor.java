@@ -63,6 +63,7 @@ public final class NodeMonitor {
     private final GroupMeters groupMeters;
     private final RetentionChecks retentionChecks;
     private final BooleanSupplier areSchemasDamaged;
+    private final BooleanSupplier haveRanksChanged;
     private final ClockOffsets clocks;
     private final Map<ShardLoop, StatusRequest> requests = new HashMap<>();
     private final SortedMap<PartitionId, PartitionMonitor> partitions = new TreeMap<>();
@@ -83,6 +84,7 @@ public final class NodeMonitor {
             SecurityChecks security,
             RetentionLoop retention,
             BooleanSupplier areSchemasDamaged,
+            BooleanSupplier haveRanksChanged,
             MeterRegistry registry) {
         this.security = security;
         this.node = node;
@@ -94,6 +96,7 @@ public final class NodeMonitor {
         retentionChecks = new RetentionChecks(retention, config.stalledAfter());
         retentionChecks.register(registry);
         this.areSchemasDamaged = areSchemasDamaged;
+        this.haveRanksChanged = haveRanksChanged;
         Gauge.builder("ridgeline.backup.timestamp", () -> node.lastBackupMillis().getAsLong() / 1e3)
                 .baseUnit("seconds")
                 .description(
@@ -186,6 +189,11 @@ public final class NodeMonitor {
             findings.add(
                     HealthCode.SCHEMAS_DAMAGED,
                     "the schema registry may have lost a change, so it assigns no ids");
+        }
+        if (haveRanksChanged.getAsBoolean()) {
+            findings.add(
+                    HealthCode.LINK_REVISIONS_CHANGED,
+                    "clients read $ce- or $et- streams, whose revisions may have changed because events were lost");
         }
         NodeDetails sample = next.addAllFindings(findings.toList()).build();
         meters.update(sample, subscribers);

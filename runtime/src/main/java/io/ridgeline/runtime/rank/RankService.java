@@ -29,10 +29,11 @@ public final class RankService {
     private final NodeContext context;
     private final ReadService reads;
     private final BlockingCalls lookups = new BlockingCalls("lookups in categories and types", 256);
+    private final RankChanges changes;
     private volatile @Nullable History history;
 
     /// A text that changes with each recovery and restore.
-    private record History(String text, long readAtNanos) {}
+    private record History(String text, boolean hasLoss, long readAtNanos) {}
 
     /// The result of a lookup.
     ///
@@ -42,6 +43,12 @@ public final class RankService {
     public RankService(NodeContext context, ReadService reads) {
         this.context = context;
         this.reads = reads;
+        changes = new RankChanges(context);
+    }
+
+    /// {@return whether this node has lately served ranks that a loss of events may have changed}
+    public boolean haveRanksChanged() {
+        return changes.areRecent();
     }
 
     /// {@return the last stored mark before the event with a rank}
@@ -76,20 +83,25 @@ public final class RankService {
             RankedEvents events, Function<InternalStreamReader, RankMark> search) {
         return lookups.run(() -> {
             ReadSnapshot snapshot = new ReadSnapshot(reads);
-            StreamKey stream =
-                    new StreamKey(
-                            InternalStreams.RANKS,
-                            InternalStreams.RANKS_PREFIX
-                                    + Account.hash(history(snapshot) + "\n" + events.identity()));
+            History present = history(snapshot);
+            StreamKey stream = streamOf(present.text + "\n" + events.identity());
             InternalStreamReader marks = snapshot.of(stream);
             // Older releases would show the stream to their readers.
             boolean mayStore =
                     marks.partitions().getLast().published().logVersion() >= Protocol.SAFE_DELETION;
+            if (present.hasLoss) {
+                changes.onLookup(streamOf(present.text), snapshot, mayStore);
+            }
             return new Found(
                     search.apply(marks),
                     new RankMarkWriter(
                             context, stream, mayStore ? marks.nextVersion() : Long.MAX_VALUE));
         });
+    }
+
+    private static StreamKey streamOf(String subject) {
+        return new StreamKey(
+                InternalStreams.RANKS, InternalStreams.RANKS_PREFIX + Account.hash(subject));
     }
 
     /// {@return the last of the first few marks, or an earlier one if that is lost}
@@ -116,22 +128,25 @@ public final class RankService {
 
     /// Asking all coordinators would double the time of a short read, so the result is kept for a
     /// moment.
-    private String history(ReadSnapshot snapshot) {
+    private History history(ReadSnapshot snapshot) {
         History known = history;
         long now = System.nanoTime();
         if (known == null || now - known.readAtNanos > HISTORY_AGE_NANOS_MAX) {
             long recoveries = 0;
             boolean isRestored = false;
+            boolean hasLoss = false;
             for (Partition partition : snapshot.allPartitions()) {
                 recoveries += partition.published().history();
                 isRestored |= partition.published().origin() != null;
+                hasLoss |= RankChanges.hasLoss(partition.published());
             }
             known =
                     new History(
                             context.partitions().clusterId() + " " + recoveries + " " + isRestored,
+                            hasLoss,
                             now);
             history = known;
         }
-        return known.text;
+        return known;
     }
 }

@@ -14,6 +14,7 @@ import io.kurrent.dbclient.proto.shared.Shared.Empty;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.CreateGroupRequest;
 import io.ridgeline.api.v1.DeleteGroupRequest;
+import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetGroupRequest;
 import io.ridgeline.api.v1.GroupDefinition;
 import io.ridgeline.api.v1.GroupStart;
@@ -191,7 +192,7 @@ public final class SubscriptionCommands {
         call.send(response.build());
     }
 
-    /// Serves `List`. It leaves out the consumers, and the positions that need reads.
+    /// Serves `List`. It leaves out the positions that need reads.
     public void list() {
         ListReq.Options options = call.request(ListReq.parser()).getOptions();
         ListReq.StreamOption wanted = options.getListForStream();
@@ -213,7 +214,7 @@ public final class SubscriptionCommands {
                 SubscriptionSettings settings = SubscriptionSettings.of(group);
                 if (settings.name().groupName().equals(group.getName())
                         && (stream == null || stream.equals(settings.name().stream()))) {
-                    response.addSubscriptions(settings.describe(group));
+                    response.addSubscriptions(settings.describe(withMembers(group)));
                 }
             }
             token = page.getNextPageToken();
@@ -222,6 +223,26 @@ public final class SubscriptionCommands {
             throw new SubscriptionName(stream, "").missing();
         }
         call.send(response.build());
+    }
+
+    /// {@return a listed group with its members, unless it is gone, or the user may only list it}
+    private GroupStatus withMembers(GroupStatus listed) {
+        try {
+            return listed.getMemberCount() == 0
+                    ? listed
+                    : call.store()
+                            .command(
+                                    ConsumerGroupsGrpc.getGetGroupMethod(),
+                                    GetGroupRequest.newBuilder()
+                                            .setGroup(listed.getName())
+                                            .build());
+        } catch (RefusedException e) {
+            ErrorCode code = e.refusal().code();
+            if (code != ErrorCode.NOT_FOUND && code != ErrorCode.PERMISSION_DENIED) {
+                throw e;
+            }
+            return listed;
+        }
     }
 
     /// Serves `ReplayParked`. Its limit counts streams, except in a work queue.

@@ -61,7 +61,8 @@ final class NodeBeans {
             MeterRegistry registry,
             AccessControl access,
             ClientTls tls,
-            RetentionService retention) {
+            RetentionService retention,
+            RankService ranks) {
         SecurityChecks security =
                 new SecurityChecks(
                         access,
@@ -75,6 +76,7 @@ final class NodeBeans {
                 security,
                 retention.loop(),
                 node.features().schemas()::isDamaged,
+                ranks::haveRanksChanged,
                 registry);
     }
 
@@ -125,8 +127,15 @@ final class NodeBeans {
 
     @Produces
     @Singleton
+    RankService ranks(Node node) {
+        return new RankService(node.features().context(), node.features().reads());
+    }
+
+    @Produces
+    @Singleton
     Stores stores(
             Node node,
+            RankService ranks,
             RetentionService retention,
             ErasureService erasures,
             AuditLog audit,
@@ -138,7 +147,7 @@ final class NodeBeans {
                 retention,
                 features.reads(),
                 features.subscriptions(),
-                new RankService(features.context(), features.reads()),
+                ranks,
                 features.groups(),
                 new StoreCommands(features.groups(), erasures, features.reads(), audit),
                 access,

@@ -1,0 +1,91 @@
+package io.ridgeline.runtime.rank;
+
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.engine.request.Expectation;
+import io.ridgeline.engine.request.StreamCondition;
+import io.ridgeline.engine.state.Origin;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.runtime.append.InternalAppend;
+import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.InternalEvent;
+import io.ridgeline.runtime.read.ReadSnapshot;
+import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.spi.event.StreamKey;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Notices that ranks are in use although events were lost, which has changed them. Thread-safe.
+///
+/// Nothing records the time of a loss. So the first lookup after it stores its own time, as 8 bytes
+/// of milliseconds since 1970, and nodes warn for a day from then.
+final class RankChanges {
+    private static final Duration WARNING_TIME = Duration.ofDays(1);
+    private static final Refusal UNKNOWN =
+            Refusal.of(ErrorCode.INDETERMINATE, "it is unknown whether the time was stored");
+
+    private final NodeContext context;
+    private volatile @Nullable FirstUse firstUse;
+
+    private record FirstUse(StreamKey stream, long millis) {}
+
+    RankChanges(NodeContext context) {
+        this.context = context;
+    }
+
+    /// {@return whether a partition may lack events that were once acknowledged}
+    static boolean hasLoss(PartitionView state) {
+        Origin origin = state.origin();
+        return state.history() > 0
+                || (origin != null
+                        && origin.ancestors().stream()
+                                .anyMatch(
+                                        each -> origin.endsEarly(each.cluster(), each.history())));
+    }
+
+    /// Notes a lookup after a loss. Blocks the first time.
+    ///
+    /// @param stream has another name after each loss
+    void onLookup(StreamKey stream, ReadSnapshot snapshot, boolean mayStore) {
+        FirstUse known = firstUse;
+        if (known != null && known.stream.equals(stream)) {
+            return;
+        }
+        List<InternalEvent> stored =
+                snapshot.of(stream).read(0, 1).stream()
+                        .filter(event -> event.data().size() == Long.BYTES)
+                        .toList();
+        long millis =
+                stored.isEmpty()
+                        ? System.currentTimeMillis()
+                        : stored.getFirst().data().asReadOnlyByteBuffer().getLong();
+        firstUse = new FirstUse(stream, millis);
+        if (stored.isEmpty() && mayStore) {
+            store(stream, millis);
+        }
+    }
+
+    private void store(StreamKey stream, long millis) {
+        try {
+            boolean _ =
+                    InternalAppend.append(
+                            context,
+                            context.partitions().ofKey(stream.partitionKey()),
+                            new StreamCondition(stream, Expectation.nextVersion(0)),
+                            "$ranks-changed",
+                            "application/octet-stream",
+                            ByteBuffer.allocate(0),
+                            ByteBuffer.allocate(Long.BYTES).putLong(0, millis),
+                            UNKNOWN);
+        } catch (RefusedException _) {
+            // The read must not fail for this. The warning only lasts longer after a restart.
+        }
+    }
+
+    /// {@return whether the first lookup after the last loss was recent}
+    boolean areRecent() {
+        FirstUse known = firstUse;
+        return known != null && System.currentTimeMillis() - known.millis < WARNING_TIME.toMillis();
+    }
+}
