@@ -3,6 +3,7 @@ package io.ridgeline.it.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.client.EventIds;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.Podman;
@@ -82,10 +83,12 @@ class ContainerIT {
         return podman.ridgeline(container(service), token, arguments);
     }
 
+    /// An attempt that fails may have taken effect, so all attempts have the same event id.
     private static void append(String service, String type) {
+        String[] append = {"append", "s", "--type", type, "--id", EventIds.next().toString()};
         Awaitility.await("an append through " + service)
                 .atMost(PATIENCE)
-                .until(() -> ridgeline(service, "append", "s", "--type", type).exit() == 0);
+                .until(() -> ridgeline(service, append).exit() == 0);
     }
 
     private static void awaitTypes(String service, String... types) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
-import io.ridgeline.api.v1.AppendRequest;
+import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.Expect;
@@ -24,7 +24,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -164,11 +166,24 @@ class FullDiskIT {
         assertThat(failure.code()).as("%s", failure).isEqualTo("STORAGE_FULL");
     }
 
+    /// All attempts have the same event, because one that times out may take effect.
     private void resume(Node node) {
-        Awaitility.await("writes that resume")
-                .atMost(Duration.ofSeconds(90))
-                .ignoreException(StatusRuntimeException.class)
-                .untilAsserted(() -> append(node));
+        NewEvent event = nextEvent();
+        Set<String> failures = ConcurrentHashMap.newKeySet();
+        AppendResponse response =
+                Awaitility.await("writes that resume")
+                        .atMost(Duration.ofSeconds(90))
+                        .ignoreExceptionsMatching(failure -> {
+                            if (failure instanceof StatusRuntimeException status) {
+                                failures.add(GrpcError.of(status).code());
+                                return true;
+                            }
+                            return false;
+                        })
+                        .until(() -> append(node, event), _ -> true);
+        if (failures.stream().allMatch("STORAGE_FULL"::equals)) {
+            assertThat(response.getDuplicate()).as("stored although refused").isFalse();
+        }
     }
 
     /// Refused appends must not have left any events.
@@ -179,13 +194,20 @@ class FullDiskIT {
         assertThat(stored.size()).as("events").isEqualTo(acknowledged.size());
     }
 
+    private NewEvent nextEvent() {
+        return Requests.event(UUID.randomUUID(), "stream-" + acknowledged.size() % 10, "Kept", "")
+                .toBuilder()
+                .setData(ByteString.copyFrom(new byte[EVENT_BYTES]))
+                .build();
+    }
+
     private void append(Node node) {
-        NewEvent event =
-                Requests.event(UUID.randomUUID(), "stream-" + acknowledged.size() % 10, "Kept", "")
-                        .toBuilder()
-                        .setData(ByteString.copyFrom(new byte[EVENT_BYTES]))
-                        .build();
-        node.events().append(AppendRequest.newBuilder().addEvents(event).build());
+        append(node, nextEvent());
+    }
+
+    private AppendResponse append(Node node, NewEvent event) {
+        AppendResponse response = node.events().append(Requests.append(event));
         acknowledged.add(event);
+        return response;
     }
 }
