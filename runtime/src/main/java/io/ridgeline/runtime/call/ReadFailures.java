@@ -6,15 +6,15 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.storage.StorageException;
 import org.jboss.logging.Logger;
 
-/// Turns the exception of a read into the error for its caller, so that it does not affect other
-/// reads on the thread.
+/// Turns anything that a read throws into the error for its caller, so that it does not affect
+/// other reads on the thread.
 public final class ReadFailures {
     private static final Logger LOG = Logger.getLogger(ReadFailures.class);
 
     private ReadFailures() {}
 
     /// {@return the error for the caller} Logs failures that concern the operator.
-    public static Refusal report(RuntimeException failure) {
+    public static Refusal report(Throwable failure) {
         if (failure instanceof RefusedException refused) {
             return refused.refusal();
         }

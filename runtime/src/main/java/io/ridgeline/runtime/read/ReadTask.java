@@ -190,7 +190,7 @@ public final class ReadTask<N extends MessageLite> {
                 finish(null);
             }
             return step == Reading.Step.MORE;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             // A receiver may throw once its client has left.
             finish(isClosed ? null : ReadFailures.report(e));
             return false;

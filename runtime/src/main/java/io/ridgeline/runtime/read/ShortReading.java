@@ -55,7 +55,7 @@ final class ShortReading {
                 return false;
             }
             result.end(step == Step.MORE || output.isFull);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             if (output.writtenBytes > 0 && output.writtenBytes == result.responseBytes()) {
                 // The caller gets the events before the failure, and meets it when it reads on.
                 result.end(true);

@@ -105,6 +105,23 @@ class ReadTaskTest {
     }
 
     @Test
+    void anErrorEndsTheCall() {
+        run("event", "overflow");
+
+        assertThat(happened).containsExactly("page of 10", "released", "INTERNAL");
+        assertThat(task.ended()).isDone();
+    }
+
+    @Test
+    void anErrorInAShortReadEndsTheCall() {
+        script.add("overflow");
+
+        task.beginShort(Runnable::run, _ -> {});
+
+        assertThat(happened).containsExactly("released", "INTERNAL");
+    }
+
+    @Test
     void unreadResponsesStopTheTaskAndCountUntilTheClientHasThem() {
         client.stallsAfterPage = true;
         run("event", "done");
@@ -167,6 +184,7 @@ class ReadTaskTest {
                     case "event" -> output.accept(FakeReplica.event(0));
                     case "notice" -> output.send(ReadResponse.getDefaultInstance());
                     case "fail" -> throw RefusedException.of(ErrorCode.DAMAGED, "broken");
+                    case "overflow" -> throw new StackOverflowError();
                     default -> {}
                 }
             }

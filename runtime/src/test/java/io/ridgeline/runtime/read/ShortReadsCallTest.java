@@ -93,6 +93,7 @@ class ShortReadsCallTest {
                 case "wait" -> waiting.add(wake);
                 case "woken" -> wake.run();
                 case "fail" -> throw new RefusedException(Refusal.of(ErrorCode.DAMAGED, "broken"));
+                case "overflow" -> throw new StackOverflowError();
                 case "search" -> {}
                 case "event" -> write(output, 1);
                 default -> {
@@ -237,6 +238,18 @@ class ShortReadsCallTest {
                 .extracting(each -> each.getError().getCode())
                 .containsExactly(ErrorCode.DAMAGED, ErrorCode.ERROR_CODE_UNSPECIFIED);
         assertThat(call.closed).isEmpty();
+    }
+
+    @Test
+    void anErrorConcernsOneRead() {
+        send("1", "overflow", "1");
+
+        assertThat(results())
+                .extracting(each -> each.getError().getCode())
+                .containsExactly(
+                        ErrorCode.ERROR_CODE_UNSPECIFIED,
+                        ErrorCode.INTERNAL,
+                        ErrorCode.ERROR_CODE_UNSPECIFIED);
     }
 
     @Test

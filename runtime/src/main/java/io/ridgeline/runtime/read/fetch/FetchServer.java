@@ -54,7 +54,7 @@ final class FetchServer {
             write(FetchCodec.kind(in), in, result);
             out.u8(1);
             out.raw(result.finish());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             out.u8(0);
             out.raw(ByteBuffer.wrap(ReadFailures.report(e).toError().toByteArray()));
         }
