@@ -135,6 +135,8 @@ class LifecycleIT {
             assertThat(refused.exit()).isEqualTo(1);
             assertThat(refused.out()).doesNotContain("ready");
             assertThat(refused.err()).contains("PORT_IN_USE");
+            assertThat(refused.err().lines().toList().getLast())
+                    .contains(":" + other.getLocalPort(), "--port");
         }
     }
 

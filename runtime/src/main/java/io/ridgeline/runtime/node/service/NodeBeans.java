@@ -202,10 +202,12 @@ final class NodeBeans {
     /// Quarkus only logs an error if the port was taken a moment ago.
     private static void requireGrpcServer(RidgelineConfig config) {
         if (GrpcServerRecorder.getVerticleCount() == 0) {
+            int port =
+                    ConfigProvider.getConfig().getValue("quarkus.grpc.server.port", Integer.class);
             throw new IllegalStateException(
                     new BindException(
                             "cannot listen on %s:%d; the log has the cause; check --host and --port"
-                                    .formatted(config.host(), config.port())));
+                                    .formatted(config.host(), port)));
         }
     }
 
