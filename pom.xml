@@ -36,7 +36,6 @@
     <module>admin</module>
     <module>cli</module>
     <module>plugins/storage-file</module>
-    <module>plugins/storage-postgres</module>
     <module>plugins/quorum-majority</module>
     <module>plugins/quorum-fixed</module>
     <module>plugins/topology-static</module>
@@ -46,6 +45,8 @@
     <module>plugins/schema-json</module>
     <module>plugins/schema-avro</module>
     <module>plugins/schema-protobuf</module>
+    <!-- The last plugin, so that runtime, which does not need it, is built beside its long tests. -->
+    <module>plugins/storage-postgres</module>
     <module>runtime</module>
     <module>deployment</module>
     <module>fronts/support</module>
