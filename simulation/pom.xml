@@ -71,4 +71,53 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>ci</id>
+      <properties>
+        <!-- With a low priority, a test can take ten times as long. -->
+        <test.timeout>45m</test.timeout>
+      </properties>
+    </profile>
+    <!-- These tests use no real time, so in .ci/verify they get the processor time that the integration tests leave idle. -->
+    <profile>
+      <id>beside-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.prepared</name>
+        </property>
+      </activation>
+      <dependencies>
+        <!-- For the build order only: that module starts together with integration-tests. -->
+        <dependency>
+          <groupId>io.ridgeline</groupId>
+          <artifactId>ridgeline-compatibility</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <jvm>${maven.multiModuleProjectDirectory}/.ci/low-priority/bin/java</jvm>
+              <environmentVariables>
+                <JAVA_HOME>${java.home}</JAVA_HOME>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
