@@ -33,11 +33,15 @@ class CliIT {
     private static Node node;
     private static Cli cli;
 
+    /// Each command, and each exit code, also passes through the start script and the packaged jar.
+    private static Cli script;
+
     @BeforeAll
     static void start() {
         folder = TestEnvironment.folder(CliIT.class, "node");
         node = Node.on(folder.resolve("data")).start();
-        cli = new Cli(folder, node.port());
+        cli = Cli.inThisJvm(folder, node.port());
+        script = new Cli(folder, node.port());
     }
 
     @AfterAll
@@ -47,8 +51,8 @@ class CliIT {
 
     @Test
     void theVersionIsThatOfTheNode() {
-        assertThat(cli.json("--version").get("version"))
-                .isEqualTo(cli.json("status").get("version"));
+        assertThat(script.json("--version").get("version"))
+                .isEqualTo(script.json("status").get("version"));
     }
 
     @Test
@@ -95,7 +99,7 @@ class CliIT {
         append("expected", "--expect", "0");
         append("expected", "--expect", "exists");
         append("expected", "--expect", "any");
-        JsonNode error = cli.error(1, "append", "expected", "--type", "T", "--expect", "1");
+        JsonNode error = script.error(1, "append", "expected", "--type", "T", "--expect", "1");
         assertThat(fields(error)).containsExactly("error", "message", "details");
         assertThat(error.get("error").asText()).isEqualTo("VERSION_CONFLICT");
         assertThat(error.get("message").asText()).contains("expected");
@@ -145,7 +149,7 @@ class CliIT {
                         "other");
         String id = answer.get("events").get(0).asText();
         JsonNode event =
-                cli.lines("read", "--stream", "whole", "--partition-key", "other").getFirst();
+                script.lines("read", "--stream", "whole", "--partition-key", "other").getFirst();
         assertThat(fields(event))
                 .contains(
                         "id",
@@ -174,7 +178,7 @@ class CliIT {
         assertThat(Instant.parse(event.get("timestamp").asText()))
                 .isBetween(before, Instant.now().plusSeconds(1));
 
-        assertThat(cli.json("get", id)).isEqualTo(event);
+        assertThat(script.json("get", id)).isEqualTo(event);
         assertThat(cli.lines("read", "--stream", "whole")).as("under its own key").isEmpty();
     }
 
@@ -317,7 +321,7 @@ class CliIT {
     @ValueSource(strings = {"append", "bulk", "read"})
     void benchReportsThroughputAndLatency(String what) {
         JsonNode result =
-                cli.json("bench", what, "--callers", "2", "--size", "64", "--seconds", "1");
+                script.json("bench", what, "--callers", "2", "--size", "64", "--seconds", "1");
         assertThat(fields(result))
                 .contains("perSecond", "p50Micros", "p99Micros", "p999Micros", "errors");
         assertThat(result.get("perSecond").asDouble()).isPositive();
@@ -344,19 +348,20 @@ class CliIT {
             JsonNode error = cli.error(2, wrong.toArray(String[]::new));
             assertThat(fields(error)).as("%s", wrong).contains("error", "message");
         }
+        assertThat(fields(script.error(2, "explode"))).contains("error", "message");
     }
 
     @Test
     void anUnreachableNodeIsNamed() {
         JsonNode error = new Cli(folder, 1).error(1, "status", "--timeout", "1ms");
         assertThat(error.get("message").asText()).contains("localhost:1");
-        assertThat(cli.run("status", "--server", "localhost:1", "--timeout", "1ms").exit())
+        assertThat(script.run("status", "--server", "localhost:1", "--timeout", "1ms").exit())
                 .isEqualTo(1);
     }
 
     @Test
     void helpListsTheCommands() {
-        Outcome help = cli.run("--help");
+        Outcome help = script.run("--help");
         assertThat(help.exit()).isZero();
         assertThat(help.out())
                 .contains("start", "append", "import", "read", "get", "subscribe", "status")
@@ -371,12 +376,12 @@ class CliIT {
                         List.of("append", "human", "--type", "T"),
                         List.of("read", "--stream", "human"),
                         List.of("status"))) {
-            Outcome outcome = cli.run(arguments.toArray(String[]::new));
+            Outcome outcome = script.run(arguments.toArray(String[]::new));
             assertThat(outcome.exit()).as("%s", outcome).isZero();
             assertThat(outcome.out()).isNotBlank().doesNotContain("\u001b[");
         }
         assertThat(cli.run("read", "--stream", "human").out()).contains("human", "\"b\"");
-        Outcome failed = cli.run("append", "human", "--type", "T", "--expect", "none");
+        Outcome failed = script.run("append", "human", "--type", "T", "--expect", "none");
         assertThat(failed.exit()).isEqualTo(1);
         assertThat(failed.err()).contains("human").doesNotContain("Exception", "\tat ", "\u001b[");
     }

@@ -38,7 +38,8 @@ import org.junit.jupiter.api.TestInstance;
 class ImportSourcesIT {
     private final Path folder = TestEnvironment.folder(ImportSourcesIT.class, "node");
     private final Node node = Node.on(folder.resolve("data")).start();
-    private final Cli cli = new Cli(folder, node.port());
+    private final Cli cli = Cli.inThisJvm(folder, node.port());
+    private final Cli script = new Cli(folder, node.port());
     private final RidgelineClient client = RidgelineClient.connect("127.0.0.1:" + node.port());
 
     @AfterAll
@@ -51,8 +52,9 @@ class ImportSourcesIT {
         return client.read(Source.key(key)).linearizable().stream().toList();
     }
 
+    /// The first run shows that the packaged jar has the libraries for the source.
     private void importTwice(int events, String... command) {
-        JsonNode first = cli.json(command);
+        JsonNode first = script.json(command);
         JsonNode second = cli.json(command);
         assertThat(
                         List.of(
@@ -206,7 +208,8 @@ class ImportSourcesIT {
                                 CloudEventBuilder.v1(base).withId("3").withSubject(null))
                         .map(event -> new String(new JsonFormat().serialize(event.build()), UTF_8))
                         .toList());
-        String[] command = {"import", "--from", "cloudevents", "cloud.jsonl"};
+        Path file = folder.resolve("cloud.jsonl");
+        String[] command = {"import", "--from", "cloudevents", file.toString()};
         importTwice(4, command);
 
         assertThat(events("cart"))
@@ -219,7 +222,6 @@ class ImportSourcesIT {
 
         client.trim("/shop").keepLast(0).send();
         assertThat(cli.error(1, command).toString()).contains("IMPORT_MISMATCH", "line 4");
-        Path file = folder.resolve("cloud.jsonl");
         client.operations().skip(events("cart").getFirst(), "changes its content");
         assertThat(cli.error(1, command).toString()).contains("IMPORT_MISMATCH", "line 1");
         Files.writeString(file, "{\"stream\":\"s\"}");
@@ -268,7 +270,7 @@ class ImportSourcesIT {
     @Test
     void errorsDoNotShowPasswords() {
         for (String kind : List.of("axon-jdbc", "kurrentdb")) {
-            assertThat(cli.run("import", "--from", kind, "wrong://ann:secret@host").err())
+            assertThat(script.run("import", "--from", kind, "wrong://ann:secret@host").err())
                     .contains("not a URL like")
                     .doesNotContain("secret");
         }
