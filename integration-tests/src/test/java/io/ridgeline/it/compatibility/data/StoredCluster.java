@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.it.process.Command;
+import io.ridgeline.it.process.CommandTree;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
@@ -147,13 +147,22 @@ final class StoredCluster implements AutoCloseable {
         return (has(tokenFile) ? builder.token(token(tokenFile)) : builder).build();
     }
 
-    /// Runs a command that must succeed, as an administrator.
+    /// {@return the absolute path of a file of the archive}
+    String path(String file) {
+        return folder.resolve(file).toString();
+    }
+
+    /// Runs a command that must succeed, as an administrator, and in this JVM.
     Outcome run(Node node, String... arguments) {
         Outcome outcome =
-                Command.ridgeline(folder, arguments)
-                        .with("RIDGELINE_SERVER", "127.0.0.1:" + node.port())
-                        .with("RIDGELINE_TOKEN", token("admin.token"))
-                        .run();
+                CommandTree.start(
+                                List.of(arguments),
+                                Map.of(
+                                        "RIDGELINE_SERVER",
+                                        "127.0.0.1:" + node.port(),
+                                        "RIDGELINE_TOKEN",
+                                        token("admin.token")))
+                        .await();
         assertThat(outcome.exit()).as("%s: %s", List.of(arguments), outcome).isZero();
         return outcome;
     }

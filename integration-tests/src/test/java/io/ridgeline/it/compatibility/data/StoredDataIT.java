@@ -19,6 +19,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamPage;
 import io.ridgeline.client.Tag;
+import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -104,12 +105,12 @@ class StoredDataIT {
             Path manifest = stored.folder().resolve("backups/backup-000001/manifest");
             String before = Files.readString(manifest, StandardCharsets.ISO_8859_1);
 
-            stored.run(node, "backup", "scrub", "backups");
+            stored.run(node, "backup", "scrub", stored.path("backups"));
 
             assertThat(Files.readString(manifest, StandardCharsets.ISO_8859_1))
                     .startsWith("ridgeline backup 1")
                     .isNotEqualTo(before);
-            stored.run(node, "backup", "verify", "backups", "--restore");
+            new Cli(stored.folder(), node.port()).json("backup", "verify", "backups", "--restore");
         }
     }
 
@@ -222,11 +223,15 @@ class StoredDataIT {
     /// Continues the chain of backups, and restores it to a time of which only the time marks in
     /// the node's folder know.
     private static void checkBackups(StoredCluster stored) {
-        stored.run(stored.nodes().getFirst(), "backup", "create", "backups");
+        stored.run(stored.nodes().getFirst(), "backup", "create", stored.path("backups"));
         try (Node target = stored.emptyNode("restored");
                 RidgelineClient client = RidgelineClient.connect("127.0.0.1:" + target.port())) {
             stored.run(
-                    target, "restore", "backups", "--to-time", stored.lines("time.txt").getFirst());
+                    target,
+                    "restore",
+                    stored.path("backups"),
+                    "--to-time",
+                    stored.lines("time.txt").getFirst());
             assertThat(EventLines.of(client))
                     .containsExactlyElementsOf(stored.lines("events-at-time.txt"));
             Checkpoint first = Checkpoint.parse(stored.lines("checkpoints.txt").getFirst());
@@ -236,7 +241,12 @@ class StoredDataIT {
 
     private static void checkImports(StoredCluster stored, boolean isFirstRelease) {
         JsonNode repeated =
-                stored.run(stored.nodes().getFirst(), "import", "input.jsonl", "--json").json();
+                stored.run(
+                                stored.nodes().getFirst(),
+                                "import",
+                                stored.path("input.jsonl"),
+                                "--json")
+                        .json();
         assertThat(repeated.get("duplicates").asInt())
                 .as("events without an id get the same ids as in the release")
                 .isEqualTo(stored.lines("input.jsonl").size());
@@ -244,9 +254,10 @@ class StoredDataIT {
         try (Node target = stored.emptyNode("imported");
                 RidgelineClient client = RidgelineClient.connect("127.0.0.1:" + target.port())) {
             if (isFirstRelease) {
-                stored.run(target, "import", "--from", "export-96c591a", "export.jsonl");
+                stored.run(
+                        target, "import", "--from", "export-96c591a", stored.path("export.jsonl"));
             } else {
-                stored.run(target, "import", "export.jsonl");
+                stored.run(target, "import", stored.path("export.jsonl"));
             }
             assertThat(exported(EventLines.of(client), isFirstRelease))
                     .containsExactlyInAnyOrderElementsOf(

@@ -85,11 +85,11 @@ class StoredDeletionsIT {
 
     /// The first backup of the folder is older than the erasures, and the second one has them.
     private static void checkEncryptedBackups(StoredCluster stored) {
-        String key = "--encryption-key-file=backup.key";
-        stored.run(stored.nodes().getFirst(), "backup", "scrub", "backups", key);
+        String key = "--encryption-key-file=" + stored.path("backup.key");
+        stored.run(stored.nodes().getFirst(), "backup", "scrub", stored.path("backups"), key);
         try (Node target = stored.emptyNode("restored");
                 RidgelineClient client = RidgelineClient.connect("127.0.0.1:" + target.port())) {
-            stored.run(target, "restore", "backups", "--backup", "2", key);
+            stored.run(target, "restore", stored.path("backups"), "--backup", "2", key);
             checkEvents(stored, client);
         }
     }
