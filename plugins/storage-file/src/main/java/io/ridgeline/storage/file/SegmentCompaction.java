@@ -1,31 +1,23 @@
 package io.ridgeline.storage.file;
 
-import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.manifest.BucketFolder;
 import io.ridgeline.storage.file.manifest.Manifest;
-import io.ridgeline.storage.file.segment.CompactedFile;
 import io.ridgeline.storage.file.segment.EntryEraser;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Frees space in a segment that is not to be packed, and keeps its batches (decisions 23 and 32).
-/// It reads the segment twice: to measure the space to free, and to write a [CompactedFile].
+/// It reads the segment twice: to measure the space to free, and to write the copy.
 final class SegmentCompaction implements SegmentRewrite {
-    /// The size of a step. While the disk writes one, the syncs of the writer wait.
-    private static final int STEP_BYTES = 1 << 20;
-
     private final Parts parts;
     private final BucketFolder folder;
     private final Manifest.Segment segment;
     private final SegmentSize size;
     private final IntPredicate isDropped;
-    private final DiskFile original;
+    private final TwoPassCopy copy;
     private final EntryPurger purger;
     private @Nullable EntryEraser eraser;
-    private @Nullable SegmentCopy copy;
-    private CompactedFile.@Nullable Writer writer;
 
     SegmentCompaction(
             Parts parts, Manifest.Segment segment, SegmentSize size, IntPredicate isDropped)
@@ -36,7 +28,7 @@ final class SegmentCompaction implements SegmentRewrite {
         this.size = size;
         this.isDropped = isDropped;
         purger = new EntryPurger(parts.trimmed().logs());
-        original = CompactedFile.open(folder.disk(), segment.path(folder.path()), segment.salt());
+        copy = new TwoPassCopy(folder, parts.segments(), segment);
     }
 
     @Override
@@ -49,29 +41,23 @@ final class SegmentCompaction implements SegmentRewrite {
         if (eraser == null) {
             eraser =
                     new EntryEraser(
-                            segment.number(), segment.salt(), original, isDropped, purger::purge);
+                            segment.number(),
+                            segment.salt(),
+                            copy.original(),
+                            isDropped,
+                            purger::purge);
         }
-        for (int bytes = 0; bytes < STEP_BYTES && eraser.hasNext(); ) {
-            ByteBuffer piece = eraser.next();
-            bytes += piece.remaining();
-            if (writer != null) {
-                writer.append(piece);
-            }
-        }
+        copy.step(eraser);
         if (eraser.hasFailed()) {
             return end(0);
         }
         if (eraser.hasNext()) {
-            if (copy != null) {
-                copy.file().sync();
-            }
             return true;
         }
-        if (copy == null || writer == null) {
+        if (!copy.isInSecondPass()) {
             return beginCopy(eraser.erasedBytes(), eraser.purgedBytes());
         }
-        writer.finish();
-        copy.replace(segment, FileStorage.COMPACTED_FORMAT_VERSION);
+        copy.finish().replace(segment, FileStorage.COMPACTED_FORMAT_VERSION);
         return end(0);
     }
 
@@ -84,8 +70,7 @@ final class SegmentCompaction implements SegmentRewrite {
                 .makeRoom(
                         size.storedBytes() - erasedBytes - purgedBytes,
                         folder.path(SegmentCopy.NAME));
-        copy = new SegmentCopy(folder, parts.segments());
-        writer = new CompactedFile.Writer(copy.file(), (int) original.size(), segment.salt());
+        copy.beginSecondPass();
         eraser = null;
         return true;
     }
@@ -98,9 +83,6 @@ final class SegmentCompaction implements SegmentRewrite {
 
     @Override
     public void close() {
-        original.close();
-        if (copy != null) {
-            copy.close();
-        }
+        copy.close();
     }
 }

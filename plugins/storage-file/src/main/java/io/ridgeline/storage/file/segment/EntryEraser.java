@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Copies a full segment piece by piece, with padding instead of the entries of dropped logs, and
 /// after entries that a purge has shortened. All other records keep their offsets. A damaged batch
 /// is copied as it is, so that it never gets a valid checksum. Not thread-safe.
-public final class EntryEraser {
+public final class EntryEraser implements SegmentPieces {
     private static final int PIECE_BYTES = 1 << 20;
 
     private final SegmentReader reader;
@@ -78,12 +78,12 @@ public final class EntryEraser {
         return hasLostHeader || reader.unreadableFrom() < reader.size();
     }
 
-    /// {@return whether there is another piece}
+    @Override
     public boolean hasNext() {
         return offset < reader.size() && !hasFailed();
     }
 
-    /// {@return the next piece of the copy}
+    @Override
     public ByteBuffer next() {
         if (offset == batchAt) {
             @Nullable Batch batch = reader.batch(offset);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Unlike an [EntryEraser], it also changes damaged batches. They stay damaged, and a [LogScan]
 /// saves the same records from them as before, but their unreadable bytes become zeros.
-public final class SegmentSanitizer {
+public final class SegmentSanitizer implements SegmentPieces {
     private static final int PIECE_BYTES = 1 << 20;
     private static final int RECORD_CHECKSUM_AT = 4;
 
@@ -94,7 +94,7 @@ public final class SegmentSanitizer {
         return keptBytes;
     }
 
-    /// {@return whether there is another piece}
+    @Override
     public boolean hasNext() {
         return offset < end;
     }
@@ -102,6 +102,7 @@ public final class SegmentSanitizer {
     /// {@return the next piece of the copy}
     ///
     /// @throws IOException if the disk cannot read a page, which may be readable later
+    @Override
     public ByteBuffer next() throws IOException {
         ByteBuffer piece = nextPiece();
         requireReadable();
