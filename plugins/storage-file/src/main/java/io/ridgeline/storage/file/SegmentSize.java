@@ -55,6 +55,7 @@ record SegmentSize(boolean isPacked, long storedBytes, long contentBytes, long u
     ///
     /// @param trimmedBytes the size of its trimmed events before compression
     double freeableShare(long trimmedBytes) {
+        // A damaged file may be empty.
         return storedBytes == 0
                 ? 0
                 : Math.min(
