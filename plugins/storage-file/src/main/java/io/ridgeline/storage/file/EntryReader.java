@@ -152,18 +152,18 @@ final class EntryReader {
         if (low == Location.MISSING) {
             return 0;
         }
-        ByteBuffer bytes = ByteBuffer.allocate((int) (high - low));
+        ByteBuffer bytes;
         try {
-            if (segments.read(bytes, low) == SegmentFileCache.PACKED) {
-                return readPacked(partition, logId, locations, start, found);
-            }
+            bytes = segments.read(low, (int) (high - low));
         } catch (IOException e) {
             // The first entry may still be readable by itself.
             return end - start > 1
                     ? readGroup(partition, logId, locations, start, start + 1, found)
                     : 0;
         }
-        bytes.flip();
+        if (bytes == null) {
+            return readPacked(partition, logId, locations, start, found);
+        }
         for (int i = start; i < end; i++) {
             int offset = (int) (locations.location(i) - low);
             @Nullable Entry entry =
@@ -187,6 +187,7 @@ final class EntryReader {
             List<Entry> found) {
         long segment = Location.segment(locations.location(start));
         boolean isScan = SegmentFileCache.isScan(locations);
+        // The cache keeps one block for each file, which other readers replace at any time.
         List<PackedRecord> block = List.of();
         int next = start;
         for (;
@@ -259,16 +260,17 @@ final class EntryReader {
 
     private @Nullable Entry readAt(
             @Nullable PartitionId partition, int logId, long index, long location, int length) {
-        ByteBuffer bytes = ByteBuffer.allocate(length);
+        ByteBuffer bytes;
         try {
-            if (segments.read(bytes, location) == SegmentFileCache.PACKED) {
-                ByteBuffer packed = copyFrom(readBlock(logId, location, false), location);
-                return packed == null ? null : decodeShortened(partition, packed, length, index);
-            }
+            bytes = segments.read(location, length);
         } catch (IOException e) {
             return null;
         }
-        return decode(partition, bytes.flip(), 0, length, index);
+        if (bytes != null) {
+            return decode(partition, bytes, 0, length, index);
+        }
+        ByteBuffer packed = copyFrom(readBlock(logId, location, false), location);
+        return packed == null ? null : decodeShortened(partition, packed, length, index);
     }
 
     /// Decodes an entry in a buffer, whose position it changes.

@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// entries of one partition are scattered, and a system call for each of them would cost more than
 /// all other work (decision 12).
 final class SegmentFileCache implements AutoCloseable {
-    /// The result of [#read] for a packed segment, which has to be read by [#readBlock].
-    static final int PACKED = -1;
-
     private static final int FILES_MAX = 256;
 
     /// A result with this many entries, at this mean distance or less, is a part of a scan. The
@@ -52,7 +49,7 @@ final class SegmentFileCache implements AutoCloseable {
     }
 
     @FunctionalInterface
-    private interface FileRead<T> {
+    private interface FileRead<T extends @Nullable Object> {
         T from(OpenFile file) throws IOException;
     }
 
@@ -108,13 +105,17 @@ final class SegmentFileCache implements AutoCloseable {
                     && offset + length <= mapped.byteSize();
         }
 
-        int read(ByteBuffer to, int offset) throws IOException {
+        @Nullable ByteBuffer read(int offset, int length) throws IOException {
             if (packed != null) {
-                return PACKED;
+                return null;
             }
-            return compacted == null
-                    ? readStored(to, offset)
-                    : compacted.read(this::readStored, to, offset);
+            ByteBuffer bytes = ByteBuffer.allocate(length);
+            if (compacted == null) {
+                readStored(bytes, offset);
+            } else {
+                compacted.read(this::readStored, bytes, offset);
+            }
+            return bytes.flip();
         }
 
         List<PackedRecord> readBlock(int logId, int offset, boolean isScan) throws IOException {
@@ -184,12 +185,12 @@ final class SegmentFileCache implements AutoCloseable {
         segments.put(segment.number(), segment);
     }
 
-    /// Reads from a segment until the buffer is full or the segment ends.
+    /// Reads a number of bytes, or fewer if the segment ends.
     ///
-    /// @return the number of bytes read, or [#PACKED]
-    int read(ByteBuffer to, long location) throws IOException {
-        int start = to.position();
-        return read(location, file -> file.read(to.position(start), Location.offset(location)));
+    /// @return null if the segment is packed, and has to be read by [#readBlock]
+    @Nullable ByteBuffer read(long location, int length) throws IOException {
+        return this.<@Nullable ByteBuffer>read(
+                location, file -> file.read(Location.offset(location), length));
     }
 
     /// {@return the entries of the block that should have an entry; none if it is damaged} Several
@@ -200,7 +201,8 @@ final class SegmentFileCache implements AutoCloseable {
         return read(location, file -> file.readBlock(logId, Location.offset(location), isScan));
     }
 
-    private <T> T read(long location, FileRead<T> read) throws IOException {
+    private <T extends @Nullable Object> T read(long location, FileRead<T> read)
+            throws IOException {
         while (true) {
             OpenFile file = acquire(Location.segment(location));
             T result;

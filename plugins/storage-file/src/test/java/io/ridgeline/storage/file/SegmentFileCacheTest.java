@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,9 +81,9 @@ class SegmentFileCacheTest {
     }
 
     private static byte[] read(SegmentFileCache files, int offset, int count) throws IOException {
-        ByteBuffer to = ByteBuffer.allocate(count);
-        int read = files.read(to, Location.of(1, offset));
-        assertThat(to.position()).isEqualTo(read);
-        return Arrays.copyOf(to.array(), read);
+        ByteBuffer bytes = Objects.requireNonNull(files.read(Location.of(1, offset), count));
+        byte[] read = new byte[bytes.remaining()];
+        bytes.get(read);
+        return read;
     }
 }
