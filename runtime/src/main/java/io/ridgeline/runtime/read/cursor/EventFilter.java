@@ -35,8 +35,8 @@ public final class EventFilter {
     private final @Nullable Predicate<String> streamPattern;
     private final @Nullable Predicate<String> typePattern;
 
-    private EventFilter(Filter filter, boolean wantsDeleted) {
-        this.wantsDeleted = wantsDeleted;
+    private EventFilter(Filter filter) {
+        wantsDeleted = false;
         given = filter;
         streamPrefixes = List.copyOf(filter.getStreamPrefixesList());
         query = QueryParser.parse(filter);
@@ -52,18 +52,31 @@ public final class EventFilter {
                         .collect(java.util.stream.Collectors.toUnmodifiableSet());
     }
 
+    private EventFilter(EventFilter compiled, boolean wantsDeleted) {
+        this.wantsDeleted = wantsDeleted;
+        given = compiled.given;
+        streamPrefixes = compiled.streamPrefixes;
+        query = compiled.query;
+        wantsNotices = compiled.wantsNotices;
+        streamPattern = compiled.streamPattern;
+        typePattern = compiled.typePattern;
+        createdFromMicros = compiled.createdFromMicros;
+        types = compiled.types;
+        tags = compiled.tags;
+    }
+
     private static @Nullable Predicate<String> pattern(String field, String source) {
         return source.isEmpty() ? null : NamePattern.compile(field, source);
     }
 
     public static EventFilter of(Filter filter) {
-        return new EventFilter(filter, false);
+        return new EventFilter(filter);
     }
 
     /// {@return a filter that also matches the placeholders of deleted events, by their stream and
     /// original type} Only a scan of several partitions delivers those of trimmed events.
     public EventFilter withDeleted() {
-        return new EventFilter(given, true);
+        return new EventFilter(this, true);
     }
 
     boolean wantsDeleted() {
