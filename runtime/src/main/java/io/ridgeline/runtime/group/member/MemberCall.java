@@ -210,7 +210,7 @@ public final class MemberCall {
         boolean hasMore = false;
         try {
             hasMore = !done.isDone() && step();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             // The state of the dispatcher is unknown, so its progress is not reported.
             close(ReadFailures.report(e));
             finish();
