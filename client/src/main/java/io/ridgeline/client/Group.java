@@ -109,8 +109,8 @@ public final class Group {
         return this;
     }
 
-    /// Makes the group a work queue: each event is handled, retried and parked by itself, and holds
-    /// back no other. No order is promised, and even one stream is spread over all members.
+    /// Makes the group a work queue: each event is handled, retried and parked by itself. No order
+    /// is promised, and even one stream is spread over all members. It takes no [#erasureNotices].
     public Group byEvent() {
         return byEvent(GroupAffinity.NONE);
     }
@@ -280,7 +280,7 @@ public final class Group {
 
     /// Waits until the group has handled all events up to a write, also if its filter excludes that
     /// write. Other parked streams do not count, nor in a shared group those that are being
-    /// retried. In a group by event, only a parked event of the write itself blocks the wait.
+    /// retried. A group by event waits for earlier events until they are handled or parked.
     ///
     /// @param write from [AppendResult#position]; [Position#START] for all events that were
     ///   acknowledged before this call

@@ -21,6 +21,7 @@ import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.ParkedStream;
 import io.ridgeline.client.Position;
+import io.ridgeline.client.RefusedException;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.it.process.Cli;
@@ -248,6 +249,11 @@ class WorkQueuesIT {
         await("divided", append("divided", 128));
         assertThat(consumers).allSatisfy(each -> assertThat(each.seen).hasSize(32));
 
+        long generation =
+                status("divided").members().stream()
+                        .mapToLong(GroupStatus.Member::generation)
+                        .max()
+                        .orElseThrow();
         kurrent.updateToStream(
                         "divided",
                         "work",
@@ -255,6 +261,9 @@ class WorkQueuesIT {
                                 .namedConsumerStrategy(NamedConsumerStrategy.PINNED))
                 .join();
         assertThat(status("divided").affinity()).contains(GroupAffinity.STREAM);
+        until(() ->
+                assertThat(status("divided").members())
+                        .allMatch(each -> each.generation() > generation && each.share() == 0.25));
         consumers.forEach(each -> each.seen.clear());
         await("divided", append("divided", 20));
         assertThat(consumers).map(each -> each.seen.size()).containsExactlyInAnyOrder(20, 0, 0, 0);
@@ -269,9 +278,11 @@ class WorkQueuesIT {
     }
 
     @Test
-    void otherModesKeepTheirLimitsAndHaveNoAffinity() {
+    void settingsThatDoNotSuitTheModeAreRefused() {
         assertThatThrownBy(() -> client.group("ordered").shared().parkedMax(1_001).create())
                 .hasMessageContaining("exceeds the limit of 1000");
+        assertThatThrownBy(() -> client.group("notices").byEvent().erasureNotices().create())
+                .hasMessageContaining("could overtake");
         Cli cli = Cli.inThisJvm(folder, node.port());
         assertThat(cli.run("group", "create", "ordered", "--affinity", "all").err())
                 .contains("--affinity needs --mode by-event");
@@ -312,9 +323,15 @@ class WorkQueuesIT {
         }
         node.kill();
         node = launcher.port(node.port()).start();
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .ignoreException(RefusedException.class)
+                .until(() -> status("many").parkedStreams() == events);
 
         Cli cli = Cli.inThisJvm(folder, node.port());
-        assertThat(cli.lines("group", "parked", "work--many")).hasSize(events);
+        assertThat(cli.lines("group", "parked", "work--many"))
+                .hasSize(events)
+                .allMatch(event -> event.get("lastError").asText().endsWith("no mail server"));
         assertThat(
                         cli.json(
                                         "group",

@@ -103,7 +103,7 @@ final class OwnedRange {
         handledCount = kept;
         List<Long> later =
                 isReleased
-                        ? LongStream.concat(Arrays.stream(omitted), Arrays.stream(handled, 0, kept))
+                        ? LongStream.concat(Arrays.stream(handled, 0, kept), Arrays.stream(omitted))
                                 .filter(ordinal -> ordinal > checkpoint)
                                 .limit(HANDLED_MAX)
                                 .boxed()

@@ -278,13 +278,19 @@ public final class Group {
                 origin,
                 usesOrigin,
                 replayUntil,
-                rangesOf(member, parkedAboveCheckpoints()),
+                rangesOf(member, parkedAboveCheckpoints(member)),
                 parkedOf(member),
                 replays,
                 attempts(range -> range.owner == member.session));
     }
 
-    private Map<HashRange, List<Long>> parkedAboveCheckpoints() {
+    /// A member needs them only when a range is new to it.
+    private Map<HashRange, List<Long>> parkedAboveCheckpoints(MemberState member) {
+        if (ranges.stream()
+                .noneMatch(range ->
+                        range.owner == member.session && range.generation > member.revision)) {
+            return Map.of();
+        }
         return parkedEvents.all().tailMap(checkpoint(), false).values().stream()
                 .filter(event -> event.ordinal() > rangeOf(event).after)
                 .collect(
@@ -372,8 +378,8 @@ public final class Group {
     /// @param changed with the same events, and the same mode unless both are by event
     public void setSettings(GroupSettings changed) {
         if (changed.spreadsStreams() != settings.spreadsStreams()) {
-            // Events move to other ranges, for which only the lowest checkpoint holds.
-            replays = ReplayMarks.NONE;
+            // Events move to other ranges, for which only the lowest checkpoint and mark hold.
+            replays = Replays.lowered(replays);
             rewind(checkpoint());
         }
         settings = changed;

@@ -20,6 +20,7 @@ public final class ParkedEvents {
     private static final int EVENT_BYTES = 200;
 
     private final NavigableMap<Long, ParkedStream> events = new TreeMap<>();
+    private final NavigableSet<Long> parked = new TreeSet<>();
     private final NavigableSet<Long> retrying = new TreeSet<>();
     private final NavigableSet<Long> finished = new TreeSet<>();
     private final NavigableSet<Long> unsaved = new TreeSet<>();
@@ -55,7 +56,13 @@ public final class ParkedEvents {
 
     /// {@return the number of those that wait for an operator}
     public int parkedCount() {
-        return events.size() - retrying.size() - finished.size();
+        return parked.size();
+    }
+
+    /// {@return those above an ordinal that wait for an operator, the oldest first}
+    public Stream<ParkedStream> parkedAfter(long ordinal) {
+        return Stream.iterate(parked.higher(ordinal), each -> each != null, parked::higher)
+                .map(events::get);
     }
 
     /// {@return the number of those that are being retried}
@@ -89,7 +96,7 @@ public final class ParkedEvents {
         events.put(event.ordinal(), event);
         heapBytes += heapBytes(event);
         switch (event.state()) {
-            case PARKED -> {}
+            case PARKED -> parked.add(event.ordinal());
             case RETRYING -> retrying.add(event.ordinal());
             case SKIPPING -> finished.add(event.ordinal());
         }
@@ -99,6 +106,7 @@ public final class ParkedEvents {
         ParkedStream before = events.remove(ordinal);
         if (before != null) {
             heapBytes -= heapBytes(before);
+            parked.remove(ordinal);
             retrying.remove(ordinal);
             finished.remove(ordinal);
         }
@@ -115,6 +123,7 @@ public final class ParkedEvents {
     void clear() {
         wasCleared |= !events.isEmpty() || !unsaved.isEmpty();
         events.clear();
+        parked.clear();
         retrying.clear();
         finished.clear();
         unsaved.clear();

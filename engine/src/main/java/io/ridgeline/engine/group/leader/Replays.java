@@ -3,6 +3,7 @@ package io.ridgeline.engine.group.leader;
 import io.ridgeline.engine.group.ReplayMarks;
 import io.ridgeline.spi.event.StreamKey;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -87,8 +88,21 @@ final class Replays {
         return passed;
     }
 
+    /// {@return marks that hold in any range}
+    static ReplayMarks lowered(ReplayMarks marks) {
+        return marks.ranges().isEmpty()
+                ? marks
+                : new ReplayMarks(
+                        Collections.nCopies(marks.ranges().size(), Collections.min(marks.ranges())),
+                        marks.streams(),
+                        marks.unhandled());
+    }
+
     /// {@return whether a group has passed all its marks again}
     static boolean areOver(Group group) {
+        if (group.replays.equals(ReplayMarks.NONE)) {
+            return true;
+        }
         long passed = group.passed();
         return Stream.concat(
                         group.replays.ranges().stream(), group.replays.streams().values().stream())

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 /// The open events of a consumer of a work queue. Each is a batch of its own, so its verdict is an
 /// answer at once.
 final class OpenWorkItems implements Unanswered {
-    /// @param isFirst whether the consumer has got no event before
+    /// @param isFirst whether it is the first event, or older than the one before
     private record Item(
             ByteString id, long batch, long generation, long sentAtNanos, boolean isFirst) {}
 
@@ -24,7 +24,7 @@ final class OpenWorkItems implements Unanswered {
     private final SequencedSet<Item> open = new LinkedHashSet<>();
 
     private final List<ConsumeRequest.Ack> answers = new ArrayList<>();
-    private boolean hasSent;
+    private long lastOrdinal = Long.MAX_VALUE;
 
     /// @param isBeforeStart selects events that count as handled
     OpenWorkItems(Predicate<RecordedEvent> isBeforeStart) {
@@ -35,13 +35,18 @@ final class OpenWorkItems implements Unanswered {
     public List<RecordedEvent> open(ConsumeResponse.Batch batch, long nowNanos) {
         RecordedEvent event = batch.getEvents(0);
         Item item =
-                new Item(event.getId(), batch.getId(), batch.getGeneration(), nowNanos, !hasSent);
+                new Item(
+                        event.getId(),
+                        batch.getId(),
+                        batch.getGeneration(),
+                        nowNanos,
+                        event.getOrdinal() < lastOrdinal);
         if (isBeforeStart.test(event)) {
             answer(item, Verdict.HANDLED, "");
             return List.of();
         }
         open.add(item);
-        hasSent = true;
+        lastOrdinal = event.getOrdinal();
         return List.of(event);
     }
 
@@ -84,8 +89,8 @@ final class OpenWorkItems implements Unanswered {
         return due;
     }
 
-    /// A busy consumer always leaves with open events. One that ends its consumers soon is the
-    /// oldest, and so the first that the next one gets.
+    /// A busy consumer always leaves with open events. But an event that ends its consumers soon is
+    /// the oldest one, so the next consumer gets it first, or after newer events of its own.
     @Override
     public Departure leave() {
         return new Departure(takeAnswers(), !open.isEmpty() && open.getFirst().isFirst);

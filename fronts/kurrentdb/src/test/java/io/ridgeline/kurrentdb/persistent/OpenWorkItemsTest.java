@@ -21,7 +21,8 @@ class OpenWorkItemsTest {
                         .addEvents(
                                 RecordedEvent.newBuilder()
                                         .setId(ByteString.copyFromUtf8(id))
-                                        .setVersion(number))
+                                        .setVersion(number)
+                                        .setOrdinal(number))
                         .build(),
                 number);
     }
@@ -69,5 +70,14 @@ class OpenWorkItemsTest {
         assertThat(items.leave().mayHaveDied()).isTrue();
         acknowledge("a");
         assertThat(items.leave().mayHaveDied()).isFalse();
+    }
+
+    @Test
+    void soMayOneThatHasTakenOverAnOlderEvent() {
+        open(7, "a");
+        acknowledge("a");
+        open(2, "b");
+        open(8, "c");
+        assertThat(items.leave().mayHaveDied()).isTrue();
     }
 }

@@ -32,14 +32,15 @@ final class GroupSteps {
                         each ->
                                 run.model().groups().stream()
                                         .noneMatch(group -> group.name().equals(each)));
+        GroupDefinition.Mode mode = choices.of(List.of(GroupDefinition.Mode.values()));
         GroupDefinition definition =
                 new GroupDefinition(
                         name,
-                        choices.of(List.of(GroupDefinition.Mode.values())),
+                        mode,
                         choices.oneIn(5) ? "ann" : "",
                         choices.of(List.of("", "cart", "order-")),
                         choices.oneIn(4) ? choices.of(Draft.TYPES) : "",
-                        choices.oneIn(4));
+                        choices.oneIn(4) && mode != GroupDefinition.Mode.BY_EVENT);
         boolean fromEnd = choices.oneIn(5);
         run.send(
                 "create " + definition + (fromEnd ? " at the end" : ""),

@@ -60,6 +60,11 @@ public final class GroupSelection {
         } else if (given.getAffinity() != GroupAffinity.GROUP_AFFINITY_UNSPECIFIED
                 && given.getMode() != GroupMode.GROUP_MODE_BY_EVENT) {
             throw RefusedException.invalid("definition.affinity", "is only for a group by event");
+        } else if (given.getMode() == GroupMode.GROUP_MODE_BY_EVENT
+                && given.getFilter().getErasureNotices()) {
+            throw RefusedException.invalid(
+                    "definition.filter.erasure_notices",
+                    "needs a shared or exclusive group; in a group by event, a notice could overtake the events that it erases");
         } else if (SystemNames.isReserved(given.getStream())
                 || SystemNames.isReserved(given.getPartitionKey())) {
             throw RefusedException.invalid(

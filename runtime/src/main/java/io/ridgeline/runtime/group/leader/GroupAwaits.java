@@ -83,7 +83,7 @@ final class GroupAwaits {
     private static Stream<ParkedStream> relevant(Group group, GroupPlaces.Write write) {
         if (group.settings().isByEvent()) {
             return group.parkedEvents()
-                    .unhandledAfter(write.firstOrdinal() - 1)
+                    .parkedAfter(write.firstOrdinal() - 1)
                     .takeWhile(event -> event.ordinal() <= write.ordinal())
                     .filter(event ->
                             write.streams().isEmpty() || write.streams().contains(event.stream()));

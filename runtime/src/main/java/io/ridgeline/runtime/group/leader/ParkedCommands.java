@@ -11,11 +11,12 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.StreamKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Lists the parked streams or events of a group, and lets them go on (G7). For the leader's
@@ -96,15 +97,18 @@ final class ParkedCommands {
                                             : Integer.toUnsignedLong(selection.getLimit()))
                             .toList();
         } else {
-            Map<String, List<ParkedStream>> byName =
-                    parked.collect(Collectors.groupingBy(each -> each.stream().stream()));
+            Map<String, Map<String, NavigableMap<Long, ParkedStream>>> byName = new HashMap<>();
+            parked.forEach(each ->
+                    byName.computeIfAbsent(each.stream().stream(), _ -> new HashMap<>())
+                            .computeIfAbsent(each.stream().partitionKey(), _ -> new TreeMap<>())
+                            .put(each.version(), each));
             selected =
                     selection.getStreamsList().stream()
                             .distinct()
                             .flatMap(item ->
                                     find(
                                             group,
-                                            byName.getOrDefault(item.getStream(), List.of()),
+                                            byName.getOrDefault(item.getStream(), Map.of()),
                                             item)
                                             .stream())
                             .distinct()
@@ -123,44 +127,38 @@ final class ParkedCommands {
         return change.build();
     }
 
-    /// @param named those whose stream has the name of the item, the oldest first
-    private static List<ParkedStream> find(
-            Group group, List<ParkedStream> named, ParkedSelection.Item item) {
+    /// @param named those whose stream has the name of the item, by partition key and version
+    private static Collection<ParkedStream> find(
+            Group group,
+            Map<String, NavigableMap<Long, ParkedStream>> named,
+            ParkedSelection.Item item) {
         String key = item.getPartitionKey();
-        if (key.isEmpty()) {
-            requireOneKey(named, item);
-        }
-        Predicate<ParkedStream> hasKey =
-                each -> key.isEmpty() || key.equals(each.stream().partitionKey());
-        List<ParkedStream> found =
-                named.stream()
-                        .filter(each ->
-                                (!item.hasVersion() || item.getVersion() == each.version())
-                                        && hasKey.test(each))
-                        .toList();
-        if (!found.isEmpty()) {
-            return found;
-        }
-        ParkedStream other = named.stream().filter(hasKey).findFirst().orElse(null);
-        throw GroupRefusals.of(
-                ErrorCode.NOT_FOUND,
-                group.name(),
-                other == null
-                        ? "stream %s is not parked in group %s"
-                                .formatted(item.getStream(), group.name())
-                        : "stream %s is parked at version %d, not at %d"
-                                .formatted(item.getStream(), other.version(), item.getVersion()));
-    }
-
-    private static void requireOneKey(List<ParkedStream> named, ParkedSelection.Item item) {
-        if (named.stream().anyMatch(each -> !each.stream().equals(named.getFirst().stream()))) {
+        if (key.isEmpty() && named.size() > 1) {
             throw RefusedException.invalid(
                     "selection.streams.partition_key",
                     "is needed, because stream %s is parked under %d keys"
-                            .formatted(
-                                    item.getStream(),
-                                    named.stream().map(ParkedStream::stream).distinct().count()));
+                            .formatted(item.getStream(), named.size()));
         }
+        NavigableMap<Long, ParkedStream> found =
+                key.isEmpty() ? named.values().stream().findFirst().orElse(null) : named.get(key);
+        if (found == null) {
+            throw GroupRefusals.of(
+                    ErrorCode.NOT_FOUND,
+                    group.name(),
+                    "stream %s is not parked in group %s"
+                            .formatted(item.getStream(), group.name()));
+        } else if (!item.hasVersion()) {
+            return found.values();
+        }
+        ParkedStream event = found.get(item.getVersion());
+        if (event == null) {
+            throw GroupRefusals.of(
+                    ErrorCode.NOT_FOUND,
+                    group.name(),
+                    "stream %s is parked at version %d, not at %d"
+                            .formatted(item.getStream(), found.firstKey(), item.getVersion()));
+        }
+        return List.of(event);
     }
 
     private static io.ridgeline.api.v1.ParkedStream describe(ParkedStream parked) {
