@@ -134,6 +134,16 @@ public final class CallAccess {
         }
     }
 
+    /// Checks that the call may access all streams.
+    ///
+    /// @param view the name under which it asks for events of any stream, for the error
+    /// @throws RefusedException if it may not
+    public void requireAllStreamsFor(String view) {
+        if (!user.streamPrefixes().isEmpty()) {
+            throw new RefusedException(refuse(view));
+        }
+    }
+
     /// {@return the error for a consumer group that selects streams beyond those of the user}
     public Refusal refuseGroup(String group) {
         return deny(AccessRefusals.forbiddenGroup(user.name(), group));

@@ -1,7 +1,6 @@
 package io.ridgeline.runtime.rank;
 
 import io.ridgeline.api.v1.Filter;
-import io.ridgeline.runtime.access.AccessRefusals;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.access.Permission;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -48,10 +47,7 @@ public sealed interface RankedEvents {
         @Override
         public void requireReadable(CallAccess access) {
             access.require(Permission.READ, "Read");
-            if (!access.streamPrefixes().isEmpty()) {
-                throw new RefusedException(
-                        AccessRefusals.forbiddenStream(access.userName(), "$et-" + type));
-            }
+            access.requireAllStreamsFor("$et-" + type);
         }
 
         @Override
