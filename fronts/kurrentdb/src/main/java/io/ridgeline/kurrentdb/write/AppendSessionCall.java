@@ -12,7 +12,9 @@ import io.kurrentdb.protocol.v2.streams.errors.AppendTransactionSizeExceededErro
 import io.kurrentdb.protocol.v2.streams.errors.StreamAlreadyInAppendSessionErrorDetails;
 import io.kurrentdb.protocol.v2.streams.errors.StreamRevisionConflictErrorDetails;
 import io.kurrentdb.protocol.v2.streams.errors.StreamTombstonedErrorDetails;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.kurrentdb.call.ClientErrors;
 import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.call.RequestHandler;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Serves `AppendSession` of version 2: a message for each stream, all appended or none.
 public final class AppendSessionCall implements RequestHandler {
@@ -36,6 +39,9 @@ public final class AppendSessionCall implements RequestHandler {
     private final List<Write> writes = new ArrayList<>();
     private boolean isSubmitted;
 
+    /// The error for a request that is still arriving.
+    private @Nullable StatusRuntimeException failure;
+
     /// Creates the handler of a call.
     public AppendSessionCall(FrontCall call) {
         this.call = call;
@@ -44,13 +50,30 @@ public final class AppendSessionCall implements RequestHandler {
 
     @Override
     public void onMessage(byte[] message) {
-        writes.add(toWrite(Require.parsed(AppendRequest.parser(), message), writes, budget));
+        try {
+            if (failure == null) {
+                writes.add(toWrite(Require.parsed(AppendRequest.parser(), message)));
+            }
+        } catch (RefusedException e) {
+            failAtEnd(translate(e.refusal()));
+        } catch (StatusRuntimeException e) {
+            failAtEnd(e);
+        }
         call.requestNext();
+    }
+
+    /// The Go client shows only "EOF" if the call ends while it is still sending.
+    private void failAtEnd(StatusRuntimeException error) {
+        failure = error;
+        writes.clear();
+        budget.close();
     }
 
     @Override
     public void onLastMessage() {
-        if (writes.isEmpty()) {
+        if (failure != null) {
+            throw failure;
+        } else if (writes.isEmpty()) {
             throw new RefusedException(Refusal.missingRequest());
         }
         new Writer(call.store(), call.deadline()).begin(writes, this::answer);
@@ -71,7 +94,7 @@ public final class AppendSessionCall implements RequestHandler {
 
     @Override
     public void onRefused(RefusedException refusal) {
-        throw translate(refusal.refusal());
+        throw failure == null ? translate(refusal.refusal()) : failure;
     }
 
     @Override
@@ -81,16 +104,16 @@ public final class AppendSessionCall implements RequestHandler {
         }
     }
 
-    private static Write toWrite(AppendRequest request, List<Write> earlier, EventBudget budget) {
+    private Write toWrite(AppendRequest request) {
         StreamName stream = new StreamName(request.getStream());
-        Require.atMost("streams", "count", earlier.size() + 1L, STREAMS_MAX);
+        Require.atMost("streams", "count", writes.size() + 1L, STREAMS_MAX);
         if (stream.isMetadata()) {
             throw RefusedException.invalid(
                     "stream", "set the metadata of a stream in a call of its own");
         } else if (request.getRecordsCount() == 0) {
             throw RefusedException.invalid(
                     "records", "is empty for stream \"" + stream.name() + "\"");
-        } else if (earlier.stream().anyMatch(each -> each.stream().equals(stream))) {
+        } else if (writes.stream().anyMatch(each -> each.stream().equals(stream))) {
             throw error(
                     Status.Code.ABORTED,
                     "stream \""
@@ -107,8 +130,33 @@ public final class AppendSessionCall implements RequestHandler {
                         ? new ExpectedRevision(request.getExpectedRevision())
                         : ExpectedRevision.ANY,
                 request.getRecordsList().stream()
-                        .map(each -> budget.add(AppendRecords.toEvent(stream, each)))
+                        .map(each -> budget.add(requireSize(AppendRecords.toEvent(stream, each))))
                         .toList());
+    }
+
+    /// The store checks this, too, but does not name the record. The Python client needs its id.
+    private NewEvent.Builder requireSize(NewEvent.Builder event) {
+        int bytes = event.getData().size() + event.getMetadata().size();
+        int bytesMax = Math.toIntExact(call.config().limits().eventBytes().asLongValue());
+        if (bytes <= bytesMax) {
+            return event;
+        }
+        throw error(
+                Status.Code.INVALID_ARGUMENT,
+                Refusal.tooLarge(
+                                "events.data",
+                                "ridgeline.limits.event-bytes",
+                                "bytes",
+                                bytes,
+                                bytesMax)
+                        .message(),
+                "AppendRecordSizeExceeded",
+                AppendRecordSizeExceededErrorDetails.newBuilder()
+                        .setStream(event.getStream())
+                        .setRecordId(Ids.decode(event.getId()).toString())
+                        .setSize(bytes)
+                        .setMaxSize(bytesMax)
+                        .build());
     }
 
     private static AppendSessionResponse success(List<Write> writes, WriteResult.Written written) {
@@ -155,23 +203,14 @@ public final class AppendSessionCall implements RequestHandler {
         int bytes =
                 Math.clamp(
                         Long.parseLong(details.getOrDefault("bytes", "0")), 0, Integer.MAX_VALUE);
-        return "events.data".equals(details.get("field"))
-                ? error(
-                        Status.Code.INVALID_ARGUMENT,
-                        refusal.message(),
-                        "AppendRecordSizeExceeded",
-                        AppendRecordSizeExceededErrorDetails.newBuilder()
-                                .setSize(bytes)
-                                .setMaxSize(bytesMax)
-                                .build())
-                : error(
-                        Status.Code.ABORTED,
-                        refusal.message(),
-                        "AppendTransactionSizeExceeded",
-                        AppendTransactionSizeExceededErrorDetails.newBuilder()
-                                .setSize(bytes)
-                                .setMaxSize(bytesMax)
-                                .build());
+        return error(
+                Status.Code.ABORTED,
+                refusal.message(),
+                "AppendTransactionSizeExceeded",
+                AppendTransactionSizeExceededErrorDetails.newBuilder()
+                        .setSize(bytes)
+                        .setMaxSize(bytesMax)
+                        .build());
     }
 
     private static StatusRuntimeException error(
