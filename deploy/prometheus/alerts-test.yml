@@ -156,6 +156,15 @@ tests:
           - exp_labels: {code: SLOW_READERS, severity: warning}
             exp_annotations: {summary: "Slow readers hold much memory", runbook: "docs/operating/runbooks.md#ridgelineslowreaders"}
   - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="POSITION_ROUNDED"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelinePositionRounded, eval_time: 4m, exp_alerts: []}
+      - alertname: RidgelinePositionRounded
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {code: POSITION_ROUNDED, severity: warning}
+            exp_annotations: {summary: "A subscriber rounds its positions, and can miss events", runbook: "docs/operating/runbooks.md#ridgelinepositionrounded"}
+  - interval: 1m
     input_series: [{series: 'ridgeline_health_findings{code="USERS_FILE_INVALID"}', values: 0x4 1x9}]
     alert_rule_test:
       - {alertname: RidgelineUsersFileInvalid, eval_time: 9m, exp_alerts: []}

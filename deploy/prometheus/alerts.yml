@@ -178,6 +178,12 @@ groups:
         annotations:
           summary: Slow readers hold much memory
           runbook: docs/operating/runbooks.md#ridgelineslowreaders
+      - alert: RidgelinePositionRounded
+        expr: ridgeline_health_findings{code="POSITION_ROUNDED"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A subscriber rounds its positions, and can miss events
+          runbook: docs/operating/runbooks.md#ridgelinepositionrounded
       - alert: RidgelineUsersFileInvalid
         expr: ridgeline_health_findings{code="USERS_FILE_INVALID"} > 0
         for: 5m

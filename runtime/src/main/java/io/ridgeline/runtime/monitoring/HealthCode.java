@@ -66,6 +66,9 @@ enum HealthCode {
     SLOW_READERS(
             false,
             "Find them with 'ridgeline subscribers'. The node disconnects them if others need the memory."),
+    POSITION_ROUNDED(
+            false,
+            "Make that program keep positions as 64-bit integers or as text, and check whether it has missed events."),
     USERS_FILE_INVALID(
             false,
             "Correct the file, or its owner and mode. The node reads it again within seconds."),

@@ -182,6 +182,10 @@ public final class NodeMonitor {
         findings.checkOrder(node.context().time());
         security.check(findings, now);
         findings.checkReaders(node.memory().share(MemoryUse.RESPONSES), subscribers);
+        node.subscriptions()
+                .roundedPositions()
+                .problem(now)
+                .ifPresent(problem -> findings.add(HealthCode.POSITION_ROUNDED, problem));
         List<GroupStatus> groups = node.groups().ledGroups();
         groupChecks.check(groups, findings);
         retentionChecks.check(findings, now);

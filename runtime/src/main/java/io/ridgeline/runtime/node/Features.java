@@ -84,7 +84,7 @@ public record Features(
                 new SchemaRegistry(context, reads, config.schema().validation(), appendMemory);
         ShardCommands commands = new ShardCommands(context, COMMAND_TIMEOUT);
         BlockingCalls monitoringQueries = new BlockingCalls("monitoring queries", 64);
-        Subscriptions subscriptions = new Subscriptions(context, reads.executor(), settings);
+        Subscriptions subscriptions = new Subscriptions(context, reads);
         GroupService groups =
                 new GroupService(
                         context, reads, memory.share(MemoryUse.GROUPS), config.groups().history());

@@ -21,6 +21,7 @@ public final class EventsReading implements Reading<ReadResponse>, ScanSink {
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final PendingScan pending;
+    private final @Nullable Runnable onMetadata;
     private @Nullable EventScan scan;
 
     /// The output of the current step.
@@ -31,7 +32,13 @@ public final class EventsReading implements Reading<ReadResponse>, ScanSink {
 
     /// @throws io.ridgeline.runtime.refusal.RefusedException if the caller may not see the stream
     public EventsReading(ScanRequest request, ScanContext context) {
+        this(request, context, null);
+    }
+
+    /// @param onMetadata runs instead of the read if its stream has metadata; null to read anyway
+    public EventsReading(ScanRequest request, ScanContext context, @Nullable Runnable onMetadata) {
         pending = new PendingScan(request, context);
+        this.onMetadata = onMetadata;
     }
 
     @Override
@@ -41,7 +48,12 @@ public final class EventsReading implements Reading<ReadResponse>, ScanSink {
         if (begun == null) {
             return Step.WAIT;
         }
+        boolean isFirstStep = scan == null;
         scan = begun;
+        if (isFirstStep && onMetadata != null && pending.hasMetadata()) {
+            onMetadata.run();
+            return Step.DONE;
+        }
         return switch (begun.step(current.pageBytes())) {
             case WAITING -> Step.WAIT;
             case YIELDED -> {

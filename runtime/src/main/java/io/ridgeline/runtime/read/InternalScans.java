@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.read;
 
+import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.ReadAllRequest;
@@ -15,7 +16,6 @@ import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +39,23 @@ public record InternalScans(ReadService reads) {
             request.getStartBuilder().setOrdinal(after);
         }
         return read(request, isOver, reader);
+    }
+
+    /// {@return the ordinals in a short range that events have, or had before their deletion} It
+    /// includes all that were acknowledged before.
+    public List<Long> ordinalsBetween(long first, long last) {
+        List<Long> found = new ArrayList<>();
+        ReadAllRequest request =
+                ReadAllRequest.newBuilder()
+                        .setOrdered(true)
+                        .setConsistency(Consistency.LINEARIZABLE)
+                        .setStart(OrderStart.newBuilder().setOrdinal(first - 1))
+                        .build();
+        read(
+                ScanRequest.of(request).withDeleted(),
+                () -> false,
+                event -> event.ordinal() <= last && found.add(event.ordinal()));
+        return found;
     }
 
     /// {@return the ordinal of the newest event; −1 if there is none}
@@ -67,6 +84,11 @@ public record InternalScans(ReadService reads) {
 
     private boolean read(
             ReadAllRequest.Builder request, BooleanSupplier isOver, Predicate<StoredEvent> reader) {
+        return read(ScanRequest.of(request.setOrdered(true).build()), isOver, reader);
+    }
+
+    private boolean read(
+            ScanRequest request, BooleanSupplier isOver, Predicate<StoredEvent> reader) {
         Semaphore woken = new Semaphore(0);
         AtomicBoolean hasDeclined = new AtomicBoolean();
         ScanSink sink =
@@ -74,12 +96,8 @@ public record InternalScans(ReadService reads) {
                     hasDeclined.set(!reader.test(event));
                     return !hasDeclined.get();
                 };
-        PendingScan pending =
-                new PendingScan(
-                        ScanRequest.of(request.setOrdered(true).build()),
-                        reads.contextOfNode(woken::release));
-        // A local read from the beginning, or from an ordinal, asks no coordinator.
-        try (EventScan scan = Objects.requireNonNull(pending.tryBegin(sink))) {
+        PendingScan pending = new PendingScan(request, reads.contextOfNode(woken::release));
+        try (EventScan scan = begin(pending, sink, woken)) {
             while (true) {
                 LogMerge.Pause pause = scan.step(reads.settings().pageBytes());
                 if (hasDeclined.get() || isOver.getAsBoolean()) {
@@ -97,5 +115,16 @@ public record InternalScans(ReadService reads) {
             Thread.currentThread().interrupt();
             throw new RefusedException(Refusal.stopping());
         }
+    }
+
+    private static EventScan begin(PendingScan pending, ScanSink sink, Semaphore woken)
+            throws InterruptedException {
+        EventScan scan = pending.tryBegin(sink);
+        while (scan == null) {
+            // A request for a read index fails by itself at its deadline.
+            boolean _ = woken.tryAcquire(1, TimeUnit.SECONDS);
+            scan = pending.tryBegin(sink);
+        }
+        return scan;
     }
 }

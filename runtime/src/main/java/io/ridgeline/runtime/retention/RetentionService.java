@@ -28,6 +28,7 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.spi.event.Ordinals;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.EventStorage;
 import java.time.Duration;
 import java.util.Collection;
@@ -50,6 +51,8 @@ public final class RetentionService {
     private final RuleStore store;
     private final AgreedTime time;
     private final RetentionLoop loop;
+    private final BlockingCalls limitedReads =
+            new BlockingCalls("reads of streams with metadata", 256);
     private final BlockingCalls calls = new BlockingCalls("retention commands", 64);
     private final BlockingCalls metadataCalls = new BlockingCalls("changes of metadata", 64);
 
@@ -87,6 +90,12 @@ public final class RetentionService {
                             .write(request.getChangesOnly()));
             return out.toMessage().as(AppendResponse.parser());
         });
+    }
+
+    /// {@return the versions of a stream that are within the limits of its metadata}
+    public CompletableFuture<ShownVersions> shownVersions(StreamKey stream, CallAccess caller) {
+        caller.requireStream(stream.stream());
+        return limitedReads.run(() -> new ReadLimits(reads, store, time).of(stream));
     }
 
     /// Answers `ResumeRetention`.

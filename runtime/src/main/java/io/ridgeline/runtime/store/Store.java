@@ -37,8 +37,10 @@ import io.ridgeline.runtime.read.Reading;
 import io.ridgeline.runtime.read.scan.ScanContext;
 import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.retention.ShownVersions;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.StoredEvent;
+import io.ridgeline.spi.event.StreamKey;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -214,6 +216,33 @@ public final class Store {
                 request.isOfOneKey(),
                 receiver,
                 (_, context) -> new EventsReading(request, context));
+    }
+
+    /// Begins a read of a stream that has no metadata.
+    ///
+    /// @param onMetadata runs if it has some; the read then ends without events
+    public ReadTask<?> readUnlessMetadata(
+            ScanRequest request, EventReceiver<ReadResponse> receiver, Runnable onMetadata) {
+        return start(
+                "Read",
+                true,
+                receiver,
+                (_, context) -> new EventsReading(request, context, onMetadata));
+    }
+
+    /// {@return the versions of a stream that are within the limits of its metadata}
+    public CompletableFuture<ShownVersions> shownVersions(StreamKey stream) {
+        return run(
+                EventStoreGrpc.getReadStreamMethod(),
+                caller -> node.retention().shownVersions(stream, caller));
+    }
+
+    /// {@return the ordinal after which a subscriber misses nothing, even if it has rounded its
+    /// own}
+    public CompletableFuture<Long> safeStart(long after) {
+        return run(
+                EventStoreGrpc.getSubscribeMethod(),
+                caller -> node.subscriptions().roundedPositions().safeStart(after, caller));
     }
 
     /// Begins a subscription.

@@ -8,6 +8,8 @@ import io.ridgeline.api.v1.ReportProgressResponse;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.read.InternalScans;
+import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSettings;
 import io.ridgeline.runtime.read.ReadTask;
 import io.ridgeline.runtime.read.Reading;
@@ -30,14 +32,16 @@ public final class Subscriptions {
     private final NodeContext context;
     private final Executor executor;
     private final int subscriptionsMax;
+    private final RoundedPositions roundedPositions;
     private final Map<Subscription, SubscriberProgress> subscriptions = new ConcurrentHashMap<>();
     private final Map<Long, SubscriberProgress> byProgressId = new ConcurrentHashMap<>();
     private final Map<PartitionId, SubscriptionNotifier> notifiers = new ConcurrentHashMap<>();
 
-    /// @param executor the threads of reads
-    public Subscriptions(NodeContext context, Executor executor, ReadSettings settings) {
+    public Subscriptions(NodeContext context, ReadService reads) {
+        ReadSettings settings = reads.settings();
         this.context = context;
-        this.executor = executor;
+        executor = reads.executor();
+        roundedPositions = new RoundedPositions(new InternalScans(reads));
         this.subscriptionsMax = settings.subscriptionsMax();
         Duration interval = settings.checkpointInterval();
         context.threads()
@@ -71,6 +75,11 @@ public final class Subscriptions {
 
     ByteString clusterId() {
         return Ids.encode(context.partitions().clusterId());
+    }
+
+    /// {@return the guard against positions that subscribers have rounded}
+    public RoundedPositions roundedPositions() {
+        return roundedPositions;
     }
 
     /// {@return the number of open subscriptions}

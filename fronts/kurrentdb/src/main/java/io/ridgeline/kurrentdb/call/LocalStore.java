@@ -115,22 +115,29 @@ public record LocalStore(FrontCall call, Store store) {
         this.<ScanRequest, ReadResponse>relay(null, rest, store::read, events, _ -> {});
     }
 
-    /// Does the same without blocking, and then continues on any thread.
-    public void read(
-            Supplier<@Nullable ScanRequest> rest, Consumer<StoredEvent> events, Runnable next) {
+    /// Does the same for a stream without blocking, and then continues on any thread.
+    ///
+    /// @param onMetadata runs before that if the read has ended early, since the stream has
+    ///   metadata
+    public void readUnlessMetadata(
+            Supplier<@Nullable ScanRequest> rest,
+            Consumer<StoredEvent> events,
+            Runnable onMetadata,
+            Runnable next) {
         ScanRequest request = rest.get();
         if (request == null) {
             next.run();
             return;
         }
+        BiFunction<ScanRequest, EventReceiver<ReadResponse>, ReadTask<?>> read =
+                (each, receiver) -> store.readUnlessMetadata(each, receiver, onMetadata);
         ReadRelay<ReadResponse> first = new ReadRelay<>(call, events, _ -> {});
         call.after(
-                first.begin(receiver -> store.read(request, receiver)),
+                first.begin(receiver -> read.apply(request, receiver)),
                 failure -> failure.isEmpty() && call.isReady(),
                 _ -> next.run(),
                 () -> {
-                    this.<ScanRequest, ReadResponse>relay(
-                            first, rest, store::read, events, _ -> {});
+                    relay(first, rest, read, events, _ -> {});
                     next.run();
                 });
     }

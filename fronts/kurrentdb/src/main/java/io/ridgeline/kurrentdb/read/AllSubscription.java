@@ -24,6 +24,8 @@ final class AllSubscription {
     }
 
     void run() {
+        long given = passed;
+        passed = call.store().retried(store -> store.safeStart(given), call.deadline());
         call.store().subscribe(this::rest, this::sendEvent, this::sendNotice);
     }
 

@@ -9,10 +9,13 @@ import io.ridgeline.kurrentdb.call.LocalStore;
 import io.ridgeline.kurrentdb.event.ExpectedRevision;
 import io.ridgeline.kurrentdb.event.StreamName;
 import io.ridgeline.runtime.read.scan.ScanRequest;
+import io.ridgeline.runtime.retention.ShownVersions;
 import io.ridgeline.runtime.wire.StoredEvent;
+import io.ridgeline.spi.event.StreamKey;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a stream, and tells an empty result from a stream that is missing or deleted.
+/// Reads a stream, and tells an empty result from a stream that is missing or deleted. It hides the
+/// events beyond `$maxCount` and `$maxAge` that are not trimmed yet.
 final class StreamRead {
     private final FrontCall call;
     private final LocalStore store;
@@ -26,6 +29,12 @@ final class StreamRead {
     private long sent;
     private long highestSent = -1;
 
+    /// The maximum number of events to send.
+    private long count;
+
+    private boolean hasMetadata;
+    private boolean hidesEvents;
+
     StreamRead(FrontCall call, ReadOptions options) {
         this.call = call;
         this.options = options;
@@ -33,10 +42,38 @@ final class StreamRead {
         stream = options.stream();
         from = Math.max(0, options.from());
         next = from;
+        count = options.count();
     }
 
     void begin() {
-        store.read(this::rest, this::send, this::onRead);
+        store.readUnlessMetadata(
+                this::rest,
+                this::send,
+                () -> hasMetadata = true,
+                () -> {
+                    if (hasMetadata) {
+                        call.fork(this::readWithinLimits);
+                    } else {
+                        onRead();
+                    }
+                });
+    }
+
+    private void readWithinLimits() {
+        StreamKey key = new StreamKey(stream.partitionKey(), stream.name());
+        ShownVersions shown = store.retried(each -> each.shownVersions(key), call.deadline());
+        hidesEvents = shown.hidesEvents();
+        if (!options.isBackwards()) {
+            next = Math.max(next, shown.first());
+        }
+        // A count instead of a range, since retention may trim the whole range before it is read.
+        long available =
+                options.isBackwards()
+                        ? Math.min(next, shown.next() - 1) + 1 - shown.first()
+                        : shown.next() - next;
+        count = Math.min(count, sent + Math.max(0, available));
+        store.read(this::rest, this::send);
+        onRead();
     }
 
     private void onRead() {
@@ -51,7 +88,7 @@ final class StreamRead {
     }
 
     private @Nullable ScanRequest rest() {
-        if (sent == options.count() || next < 0) {
+        if (sent == count || next < 0) {
             return null;
         }
         return ScanRequest.of(
@@ -61,7 +98,7 @@ final class StreamRead {
                         .setConsistency(Consistency.LINEARIZABLE)
                         .setDirection(options.direction())
                         .setFromVersion(next)
-                        .setLimit(options.count() - sent)
+                        .setLimit(count - sent)
                         .build());
     }
 
@@ -80,7 +117,7 @@ final class StreamRead {
         // The bounds are newer than the read, so they may include a stream that it has not found.
         boolean hasSearchedAll =
                 options.count() > 0 && from == (options.isBackwards() ? ReadOptions.END : 0);
-        if (hasSearchedAll || ExpectedRevision.NO_STREAM.holdsFor(bounds)) {
+        if ((hasSearchedAll && !hidesEvents) || ExpectedRevision.NO_STREAM.holdsFor(bounds)) {
             call.send(Notices.streamNotFound(stream.name()));
             call.finish();
         } else {

@@ -6,11 +6,14 @@ import io.ridgeline.client.StreamRange;
 import io.ridgeline.it.modelbased.cluster.Deployment;
 import io.ridgeline.it.modelbased.expected.Event;
 import io.ridgeline.it.modelbased.expected.Events;
+import io.ridgeline.it.modelbased.expected.Model;
+import io.ridgeline.it.modelbased.expected.RetentionPolicy;
 import io.ridgeline.it.modelbased.expected.ShownEvent;
 import io.ridgeline.it.modelbased.expected.StreamId;
 import io.ridgeline.it.modelbased.front.Front;
 import io.ridgeline.it.modelbased.front.HttpFront;
 import io.ridgeline.it.modelbased.front.JavaFront;
+import io.ridgeline.it.modelbased.front.KurrentDbFront;
 import io.ridgeline.it.modelbased.front.NotOffered;
 import java.util.List;
 import java.util.Optional;
@@ -19,8 +22,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Every front shows the events of the model, and no others.
-public record EventChecks(Deployment cluster, Events events) {
+public record EventChecks(Deployment cluster, Events events, RetentionPolicy retention) {
     private static final int DIFFERENCES_SHOWN = 5;
+
+    /// Creates the checks for a cluster in which no limits are in force, or for [#atEachNode].
+    public EventChecks(Deployment cluster, Events events) {
+        this(cluster, events, new Model().retention());
+    }
 
     /// Compares all events at each node, which also brings each node up to date for later reads.
     public void atEachNode() {
@@ -32,7 +40,25 @@ public record EventChecks(Deployment cluster, Events events) {
     }
 
     public void stream(Front front, StreamId stream) {
-        compare(front, "stream " + stream, () -> front.read(stream), events.present(stream));
+        if (!(front instanceof KurrentDbFront)) {
+            compare(front, "stream " + stream, () -> front.read(stream), events.present(stream));
+            return;
+        }
+        // The time of the read decides about the events between these versions.
+        long hiddenBelow = retention.mustHideBelow(stream);
+        long shownFrom = retention.mayHideBelow(stream);
+        compare(
+                front,
+                "stream " + stream,
+                () ->
+                        front.read(stream).stream()
+                                .filter(event ->
+                                        event.version() < hiddenBelow
+                                                || event.version() >= shownFrom)
+                                .toList(),
+                events.present(stream).stream()
+                        .filter(event -> event.version() >= shownFrom)
+                        .toList());
     }
 
     /// Compares every kind of read, through all fronts.

@@ -13,7 +13,7 @@ public record FullCheck(Deployment cluster, Model model) {
     ///
     /// @param number the node for the fronts that use only one
     public void run(int number) {
-        EventChecks events = new EventChecks(cluster, model.events());
+        EventChecks events = new EventChecks(cluster, model.events(), model.retention());
         events.thoroughly(number);
         events.byId();
 

@@ -157,6 +157,23 @@ public final class RetentionPolicy {
                 countsAge);
     }
 
+    /// {@return the version below which KurrentDB's reads may hide the events of a stream}
+    public long mayHideBelow(StreamId stream) {
+        return limitsOfReads(stream).firstKept(events.nextVersion(stream), true);
+    }
+
+    /// {@return the version below which they must hide them, however young they are}
+    public long mustHideBelow(StreamId stream) {
+        return limitsOfReads(stream).firstKept(events.nextVersion(stream), false);
+    }
+
+    private Limits limitsOfReads(StreamId stream) {
+        Limits inForce = own(stream).inForce();
+        return inForce == null || own(stream).onlyProtects()
+                ? Limits.NONE
+                : inForce.loosenedBy(ruleOf(stream).limits());
+    }
+
     private long firstKept(StreamId stream, long firstHeld, boolean countsAge) {
         Rule rule = ruleOf(stream);
         long first = isPaused ? 0 : rule.limits().firstKept(events.nextVersion(stream), countsAge);

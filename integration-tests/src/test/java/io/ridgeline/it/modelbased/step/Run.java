@@ -48,7 +48,7 @@ public final class Run implements AutoCloseable {
             hasWorked = false;
         }
         RetentionSteps.settle(this);
-        EventChecks checks = new EventChecks(cluster, events());
+        EventChecks checks = new EventChecks(cluster, events(), retention());
         checks.atEachNode();
         checks.all(choices.of(cluster.fronts(anyNode())));
         // This keeps the cache of one HTTP client filled.

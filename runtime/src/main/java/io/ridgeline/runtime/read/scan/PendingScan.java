@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.read.scan;
 
 import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.runtime.call.CallMemory;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.merge.MergeStart;
@@ -20,6 +21,7 @@ import io.ridgeline.spi.storage.Direction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A scan that may have to ask coordinators before it begins: a read for its end, and a
@@ -82,6 +84,18 @@ public final class PendingScan {
         return merge == null
                 ? new SerialScan(ready, request.direction(), scope, context.partitions(), sink)
                 : new MergedScan(ready, merge, scope, context, sink);
+    }
+
+    /// {@return whether the stream of a read that has begun has metadata}
+    public boolean hasMetadata() {
+        KeyPartitions ofKey = Objects.requireNonNull(plan).ofKey();
+        return ofKey != null
+                && request.source() instanceof Source.OfStream(StreamKey stream)
+                && ofKey.nextVersion(
+                                new StreamKey(
+                                        stream.partitionKey(), MetadataStreams.of(stream.stream())),
+                                readIndexes.of(ofKey.owner()).index())
+                        > 0;
     }
 
     private @Nullable ScanPlan planWithEnd(ScanRequest.End end) {
