@@ -14,6 +14,7 @@ import io.kurrent.dbclient.RecordedEvent;
 import io.kurrent.dbclient.ResolvedEvent;
 import io.kurrent.dbclient.StreamState;
 import io.kurrent.dbclient.SubscribeToAllOptions;
+import io.kurrent.dbclient.SubscribeToStreamOptions;
 import io.kurrent.dbclient.Subscription;
 import io.kurrent.dbclient.SubscriptionListener;
 import io.kurrent.dbclient.proto.gossip.GossipGrpc;
@@ -104,6 +105,8 @@ class KurrentDbFailoverIT {
             writers.add(new Writer("several" + i, cluster.addresses()));
         }
         Queue<UUID> subscribed = subscribe(oneHost.client);
+        Queue<String> ofCategory = subscribeToLinks(oneHost.client, "$ce-one");
+        Queue<String> ofType = subscribeToLinks(oneHost.client, "$et-Counted");
         try {
             awaitMore(nodeJs, writers);
             cluster.kill(victim);
@@ -132,6 +135,11 @@ class KurrentDbFailoverIT {
                 .until(() -> subscribed.size() >= all.size());
         assertThat(List.copyOf(subscribed))
                 .isEqualTo(all.stream().map(RecordedEvent::getEventId).toList());
+        assertLinks(
+                ofCategory,
+                all.stream().filter(event -> event.getStreamId().startsWith("one-")).toList());
+        assertLinks(ofType, all);
+        assertLinks(subscribeToLinks(writers.getLast().client, "$et-Counted"), all);
         writers.forEach(writer -> writer.client.shutdown().join());
 
         cluster.kill((victim + 1) % 3 + 1);
@@ -156,6 +164,34 @@ class KurrentDbFailoverIT {
                         SubscribeToAllOptions.get().fromStart())
                 .join();
         return ids;
+    }
+
+    /// {@return the revision of each link, and the id of its event}
+    private static Queue<String> subscribeToLinks(KurrentDBClient client, String stream) {
+        Queue<String> links = new ConcurrentLinkedQueue<>();
+        client.subscribeToStream(
+                        stream,
+                        new SubscriptionListener() {
+                            @Override
+                            public void onEvent(Subscription subscription, ResolvedEvent event) {
+                                links.add(
+                                        event.getLink().getRevision()
+                                                + " "
+                                                + event.getEvent().getEventId());
+                            }
+                        },
+                        SubscribeToStreamOptions.get().fromStart().resolveLinkTos())
+                .join();
+        return links;
+    }
+
+    private static void assertLinks(Queue<String> links, List<RecordedEvent> events) {
+        Awaitility.await("the links").atMost(PATIENCE).until(() -> links.size() >= events.size());
+        assertThat(List.copyOf(links))
+                .isEqualTo(
+                        IntStream.range(0, events.size())
+                                .mapToObj(rank -> rank + " " + events.get(rank).getEventId())
+                                .toList());
     }
 
     private static int acknowledged(Command.Running nodeJs) {
