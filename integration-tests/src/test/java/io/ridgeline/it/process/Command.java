@@ -37,6 +37,7 @@ public final class Command {
     private final Map<String, String> environment = new HashMap<>();
     private Path folder;
     private byte[] input = new byte[0];
+    private boolean hasInputPipe;
 
     private Command(Path folder, List<String> line) {
         this.folder = folder;
@@ -104,6 +105,12 @@ public final class Command {
         return reading(text.getBytes(StandardCharsets.UTF_8));
     }
 
+    /// Makes the standard input a pipe, to which the test writes through [Running#process].
+    public Command readingPipe() {
+        hasInputPipe = true;
+        return this;
+    }
+
     /// Runs the command and waits for its end, for at most two minutes.
     public Outcome run() {
         return run(Duration.ofMinutes(2));
@@ -131,7 +138,9 @@ public final class Command {
                 builder.environment().put("RIDGELINE_EXECUTABLE", TestEnvironment.executable());
             }
             builder.environment().putAll(environment);
-            builder.redirectInput(in.toFile());
+            if (!hasInputPipe) {
+                builder.redirectInput(in.toFile());
+            }
             builder.redirectOutput(out.toFile());
             builder.redirectError(err.toFile());
             Process process = builder.start();

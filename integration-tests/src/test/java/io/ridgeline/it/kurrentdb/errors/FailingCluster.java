@@ -1,0 +1,204 @@
+package io.ridgeline.it.kurrentdb.errors;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kurrent.dbclient.CreatePersistentSubscriptionToStreamOptions;
+import io.kurrent.dbclient.EventData;
+import io.kurrent.dbclient.KurrentDBClient;
+import io.kurrent.dbclient.KurrentDBPersistentSubscriptionsClient;
+import io.kurrent.dbclient.PersistentSubscriptionListener;
+import io.kurrent.dbclient.SubscriptionListener;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.SchemaDefinition;
+import io.ridgeline.it.process.Certificates;
+import io.ridgeline.it.process.Cli;
+import io.ridgeline.it.process.LocalCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import org.awaitility.Awaitility;
+
+/// Three nodes with logins and TLS, which have the data that the table names, and go through the
+/// [Stage]s.
+final class FailingCluster implements AutoCloseable {
+    static final String ADMIN = "root";
+    static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private static final int SUBSCRIPTIONS_MAX = 16;
+    private static final int FIRST = 1;
+    private static final int SECOND = 2;
+    private static final int LAST = 3;
+
+    private final Map<String, String> logins = new HashMap<>();
+    private final JavaClient setup = new JavaClient();
+    private final Certificates certificates;
+    private final LocalCluster cluster;
+    private final String adminToken;
+
+    FailingCluster(Path folder) {
+        Path users = folder.resolve("users.properties");
+        adminToken = addUser(folder, users, ADMIN, "--role", "admin");
+        addUser(folder, users, "reader", "--role", "reader");
+        addUser(folder, users, "leaver", "--role", "reader");
+        addUser(folder, users, "tenant", "--role", "writer", "--streams", "own-");
+        logins.put("stranger", ADMIN + ":wrong@");
+        logins.put("anonymous", "");
+        certificates = new Certificates(folder, "unused");
+        cluster =
+                LocalCluster.of(
+                        folder.resolve("nodes"),
+                        3,
+                        node ->
+                                certificates
+                                        .configure(node)
+                                        .without("ridgeline.tls.reload")
+                                        .withoutHandBack()
+                                        .withoutHandOver()
+                                        .with("ridgeline.partitions", "1")
+                                        .with("ridgeline.limits.event-bytes", "4K")
+                                        .with("ridgeline.limits.transaction-bytes", "64K")
+                                        .with("ridgeline.limits.transaction-events", "20")
+                                        .with("ridgeline.auth.users", users.toString())
+                                        .with("ridgeline.schema.validation", "enforce")
+                                        .with(
+                                                "ridgeline.limits.subscriptions",
+                                                Integer.toString(SUBSCRIPTIONS_MAX)));
+        // Shortens the time for which it repeats calls without a quorum.
+        cluster.launcher(LAST)
+                .with("ridgeline.timings.write-timeout", "2s")
+                .with("ridgeline.timings.write-timeout-max", "2s");
+    }
+
+    private String addUser(Path folder, Path users, String name, String... options) {
+        String token = Cli.addUser(folder, users, name, options);
+        logins.put(name, name + ":" + token + "@");
+        return token;
+    }
+
+    /// Starts the nodes, and stores the data.
+    void start() {
+        cluster.start();
+        try (RidgelineClient client = ridgeline(address(FIRST))) {
+            client.schemas()
+                    .register("Checked", SchemaDefinition.jsonSchema("{\"type\": \"string\"}"));
+            client.operations().transfer(0, "n" + FIRST);
+        }
+        KurrentDBClient client = setup.connect(url(ADMIN, Stage.HEALTHY));
+        client.appendToStream("kept", event(1), event(2)).join();
+        client.tombstoneStream("gone").join();
+        KurrentDBPersistentSubscriptionsClient groups =
+                KurrentDBPersistentSubscriptionsClient.from(client);
+        groups.createToStream(
+                        "kept",
+                        "full",
+                        CreatePersistentSubscriptionToStreamOptions.get().maxSubscriberCount(1))
+                .join();
+        groups.subscribeToStream("kept", "full", new PersistentSubscriptionListener() {}).join();
+        for (Language language : Language.values()) {
+            groups.createToStream(
+                            "kept",
+                            "doomed-" + language.key(),
+                            CreatePersistentSubscriptionToStreamOptions.get().fromStart())
+                    .join();
+        }
+    }
+
+    private static EventData event(int id) {
+        return EventData.builderAsJson(new UUID(0, id), "Kept", "{}".getBytes(UTF_8)).build();
+    }
+
+    private RidgelineClient ridgeline(String servers) {
+        return RidgelineClient.builder()
+                .servers(servers)
+                .tls(certificates.authority())
+                .token(adminToken)
+                .timeout(PATIENCE)
+                .build();
+    }
+
+    /// {@return the connection string for the one node that clients use in a stage}
+    String url(String user, Stage stage) {
+        return url(user, address(nodeOf(stage)));
+    }
+
+    /// {@return the connection string for all nodes}
+    String urlOfAll(String user) {
+        return url(user, cluster.addresses());
+    }
+
+    private String url(String user, String hosts) {
+        return "kurrentdb://%s%s?tlsCAFile=%s&defaultDeadline=%d&gossipTimeout=%4$d"
+                .formatted(logins.get(user), hosts, certificates.authority(), PATIENCE.toMillis());
+    }
+
+    private String address(int node) {
+        return cluster.addresses().split(",", -1)[node - 1];
+    }
+
+    private int nodeOf(Stage stage) {
+        return switch (stage) {
+            case HEALTHY, REMOVED, KILLED -> FIRST;
+            case STOPPED -> SECOND;
+            case OVERLOADED, NO_QUORUM, FROZEN, DOWN -> LAST;
+        };
+    }
+
+    /// Brings about a stage, after all earlier ones.
+    void enter(Stage stage) {
+        int node = nodeOf(stage);
+        switch (stage) {
+            case HEALTHY -> {}
+            case OVERLOADED -> useUpSubscriptions();
+            case REMOVED -> removeUserAndGroups();
+            case KILLED, DOWN -> cluster.kill(node);
+            case STOPPED -> assertThat(cluster.terminate(node).exit()).isZero();
+            case NO_QUORUM -> awaitNoQuorum(node);
+            case FROZEN -> cluster.pause(node);
+        }
+    }
+
+    private void useUpSubscriptions() {
+        KurrentDBClient client = setup.connect(url(ADMIN, Stage.OVERLOADED));
+        for (int i = 0; i < SUBSCRIPTIONS_MAX; i++) {
+            client.subscribeToStream("kept", new SubscriptionListener() {}).join();
+        }
+    }
+
+    private void removeUserAndGroups() {
+        try (RidgelineClient client = ridgeline(address(FIRST))) {
+            client.users().remove("leaver");
+        }
+        KurrentDBClient client = setup.connect(url(ADMIN, Stage.REMOVED));
+        for (Language language : Language.values()) {
+            KurrentDBPersistentSubscriptionsClient.from(client)
+                    .deleteToStream("kept", "doomed-" + language.key())
+                    .join();
+        }
+    }
+
+    private void awaitNoQuorum(int node) {
+        try (RidgelineClient client = ridgeline(address(node))) {
+            Awaitility.await("a node that misses the others")
+                    .atMost(PATIENCE)
+                    .until(() ->
+                            client.status().members().stream()
+                                            .filter(each -> each.state().equals("alive"))
+                                            .count()
+                                    <= 1);
+        }
+    }
+
+    /// {@return the logs of the nodes}
+    String logs() {
+        return cluster.logs();
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+        setup.close();
+    }
+}
