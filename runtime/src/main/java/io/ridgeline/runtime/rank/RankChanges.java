@@ -10,6 +10,7 @@ import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.InternalEvent;
 import io.ridgeline.runtime.read.ReadSnapshot;
 import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.StreamKey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
