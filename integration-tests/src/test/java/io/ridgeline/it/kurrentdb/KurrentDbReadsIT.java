@@ -172,7 +172,11 @@ class KurrentDbReadsIT {
         ridgeline.retention().set(RetentionRule.ofStream("exempt"));
 
         assertThat(revisions("stored", forwards())).containsExactly(0L, 1L, 2L);
-        assertThat(revisions("exempt", forwards())).containsExactly(0L, 1L, 2L);
+        // Reads use the rules as their node knows them.
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() ->
+                        assertThat(revisions("exempt", forwards())).containsExactly(0L, 1L, 2L));
     }
 
     @Test

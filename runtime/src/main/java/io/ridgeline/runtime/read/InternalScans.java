@@ -5,12 +5,15 @@ import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.engine.order.LogMerge;
+import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.scan.EventScan;
 import io.ridgeline.runtime.read.scan.PendingScan;
 import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.read.scan.ScanSink;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.storage.StorageException;
@@ -39,6 +42,24 @@ public record InternalScans(ReadService reads) {
             request.getStartBuilder().setOrdinal(after);
         }
         return read(request, isOver, reader);
+    }
+
+    /// {@return whether this node already knows an event with an ordinal} It needs no quorum, and
+    /// leaves out the partitions that it cannot read.
+    public boolean knowsOrdinal(long ordinal) {
+        for (Partition partition : reads.scope().partitions().localPartitions(List.of())) {
+            try {
+                PartitionView state = partition.published();
+                ConfirmedLog log = ConfirmedLog.of(partition, state);
+                long sequence = log.lastUpTo(ordinal, state.lastVisibleSequence());
+                if (sequence >= 0 && log.ordinalAt(sequence) == ordinal) {
+                    return true;
+                }
+            } catch (RefusedException | StorageException _) {
+                // The event may be in another partition.
+            }
+        }
+        return false;
     }
 
     /// {@return the ordinals in a short range that events have, or had before their deletion} It

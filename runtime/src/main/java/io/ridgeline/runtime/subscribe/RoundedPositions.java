@@ -45,6 +45,10 @@ public final class RoundedPositions {
     }
 
     private long search(long after, CallAccess caller) {
+        // Most exact ordinals look rounded, too, and their subscribers should not need a quorum.
+        if (scans.knowsOrdinal(after)) {
+            return after;
+        }
         double rounded = (double) after;
         long error = (long) Math.ulp(rounded) / 2;
         List<Long> candidates =
@@ -61,7 +65,7 @@ public final class RoundedPositions {
         return Optional.ofNullable(last)
                 .filter(seen -> nowNanos - seen.atNanos < REPORTED_FOR.toNanos())
                 .map(seen ->
-                        "a subscriber at %s has resumed from the position %d, which was probably rounded, so it gets some events again"
+                        "a subscriber at %s has resumed from the position %d, which was probably rounded, so it may get some events again"
                                 .formatted(seen.address, seen.ordinal));
     }
 }

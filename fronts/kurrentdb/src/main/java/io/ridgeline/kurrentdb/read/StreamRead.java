@@ -61,19 +61,32 @@ final class StreamRead {
 
     private void readWithinLimits() {
         StreamKey key = new StreamKey(stream.partitionKey(), stream.name());
-        ShownVersions shown = store.retried(each -> each.shownVersions(key), call.deadline());
-        hidesEvents = shown.hidesEvents();
-        if (!options.isBackwards()) {
-            next = Math.max(next, shown.first());
+        long sentBefore = sent;
+        ShownVersions earlier = null;
+        // Retention may trim the whole range before it is read, if further events were appended.
+        while (sent == sentBefore) {
+            ShownVersions shown = store.retried(each -> each.shownVersions(key), call.deadline());
+            if (shown.equals(earlier) || !read(shown)) {
+                break;
+            }
+            earlier = shown;
         }
-        // A count instead of a range, since retention may trim the whole range before it is read.
-        long available =
-                options.isBackwards()
-                        ? Math.min(next, shown.next() - 1) + 1 - shown.first()
-                        : shown.next() - next;
-        count = Math.min(count, sent + Math.max(0, available));
-        store.read(this::rest, this::send);
         onRead();
+    }
+
+    /// {@return whether the request includes any of these versions}
+    private boolean read(ShownVersions shown) {
+        hidesEvents = shown.hidesEvents();
+        long start = sent == 0 ? from : next;
+        next =
+                options.isBackwards()
+                        ? Math.min(start, shown.next() - 1)
+                        : Math.max(start, shown.first());
+        long available = options.isBackwards() ? next + 1 - shown.first() : shown.next() - next;
+        count = Math.min(options.count(), sent + Math.max(0, available));
+        boolean hasAny = count > sent;
+        store.read(this::rest, this::send);
+        return hasAny;
     }
 
     private void onRead() {

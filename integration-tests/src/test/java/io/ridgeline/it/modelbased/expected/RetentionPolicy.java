@@ -162,9 +162,10 @@ public final class RetentionPolicy {
         return limitsOfReads(stream).firstKept(events.nextVersion(stream), true);
     }
 
-    /// {@return the version below which they must hide them, however young they are}
+    /// {@return the version below which they must hide them, however young they are} A pause may be
+    /// due to damaged rules, with which they hide nothing.
     public long mustHideBelow(StreamId stream) {
-        return limitsOfReads(stream).firstKept(events.nextVersion(stream), false);
+        return isPaused ? 0 : limitsOfReads(stream).firstKept(events.nextVersion(stream), false);
     }
 
     private Limits limitsOfReads(StreamId stream) {

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class HiddenEventsTest {
+class EventsBeyondLimitsTest {
     private static final long SECOND = 1_000_000;
     private static final RetentionLimits LAST_TWO = new RetentionLimits(0, 2);
     private static final MetadataLimits ENFORCED = new MetadataLimits(LAST_TWO, LAST_TWO);
 
     private static RetentionLimits limits(MetadataLimits metadata, Rule... rules) {
-        return HiddenEvents.of(
+        return EventsBeyondLimits.of(
                         new StreamKey("cart-1", "cart-1"),
                         List.of(metadata).iterator(),
                         new Rules(List.of(rules)))
@@ -63,7 +63,7 @@ class HiddenEventsTest {
                                     .orElse(next);
 
                     assertThat(
-                                    new HiddenEvents(limits)
+                                    new EventsBeyondLimits(limits)
                                             .firstShown(
                                                     first, next, now, version -> version * SECOND))
                             .as("%s from %d", limits, first)

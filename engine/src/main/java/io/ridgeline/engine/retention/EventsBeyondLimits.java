@@ -8,19 +8,19 @@ import java.util.function.LongUnaryOperator;
 /// retention has trimmed them. Neither groups nor a pause play a part, since nothing is deleted.
 ///
 /// @param limits none if the read hides nothing
-public record HiddenEvents(RetentionLimits limits) {
+public record EventsBeyondLimits(RetentionLimits limits) {
     /// {@return the events beyond a stream's own limits} Limits that only protect hide nothing, and
     /// a rule that overrides the metadata can only show more.
     ///
     /// @param metadata its versions, from the newest on
-    public static HiddenEvents of(
+    public static EventsBeyondLimits of(
             StreamKey stream, Iterator<MetadataLimits> metadata, Rules rules) {
         StreamLimits own = MetadataLimits.inForce(metadata, rules.fromMetadata().get(stream));
         if (own == null || own.onlyProtects()) {
-            return new HiddenEvents(RetentionLimits.NONE);
+            return new EventsBeyondLimits(RetentionLimits.NONE);
         }
         Rule rule = rules.of(stream.stream());
-        return new HiddenEvents(
+        return new EventsBeyondLimits(
                 rule != null && rule.overridesMetadata()
                         ? own.limits().loosenedBy(rule.limits())
                         : own.limits());
