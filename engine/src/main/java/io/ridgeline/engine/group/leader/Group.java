@@ -7,7 +7,6 @@ import io.ridgeline.engine.group.ParkedStream;
 import io.ridgeline.engine.group.ReplayMarks;
 import io.ridgeline.spi.event.StreamKey;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -45,9 +44,6 @@ public final class Group {
     /// Older skips are forgotten. A member whose position is below them gets these events again.
     private static final int SKIPPED_MAX = 256;
 
-    /// The number of events to retry in one assignment.
-    private static final int RETRIES_ASSIGNED_MAX = 1_000;
-
     private final Context context;
     private final String name;
     private final long id;
@@ -78,7 +74,7 @@ public final class Group {
     int rewinds;
 
     /// The retries of events that have ended in this revision. A new leader does not know them.
-    private int endedRetries = RETRIES_ASSIGNED_MAX;
+    private int endedRetries = MemberShare.RETRIES_MAX;
 
     /// The last search that has left out failing streams, and the ordinal up to which it has found
     /// nothing.
@@ -244,75 +240,11 @@ public final class Group {
 
     /// {@return the ranges that a member has not released}
     public List<Assignment.Range> rangesOf(MemberState member) {
-        return rangesOf(member, Map.of());
-    }
-
-    /// @param omitted further events to leave out
-    private List<Assignment.Range> rangesOf(
-            MemberState member, Map<HashRange, List<Long>> omitted) {
-        List<Assignment.Range> owned = new ArrayList<>();
-        for (int index = 0; index < ranges.size(); index++) {
-            HashRange range = ranges.get(index);
-            if (range.owner == member.session) {
-                owned.add(
-                        new Assignment.Range(
-                                index,
-                                range.generation,
-                                range.hold != HashRange.Hold.HELD,
-                                range.after,
-                                Stream.of(
-                                                range.handled,
-                                                skipped,
-                                                omitted.getOrDefault(range, List.of()))
-                                        .flatMap(List::stream)
-                                        .distinct()
-                                        .toList()));
-            }
-        }
-        return owned;
+        return new MemberShare(this, member).ranges();
     }
 
     Assignment assignmentOf(MemberState member) {
-        return new Assignment(
-                settings,
-                origin,
-                usesOrigin,
-                replayUntil,
-                rangesOf(member, parkedAboveCheckpoints(member)),
-                parkedOf(member),
-                replays,
-                attempts(range -> range.owner == member.session));
-    }
-
-    /// A member needs them only when a range is new to it.
-    private Map<HashRange, List<Long>> parkedAboveCheckpoints(MemberState member) {
-        if (ranges.stream()
-                .noneMatch(range ->
-                        range.owner == member.session && range.generation > member.revision)) {
-            return Map.of();
-        }
-        return parkedEvents.all().tailMap(checkpoint(), false).values().stream()
-                .filter(event -> event.ordinal() > rangeOf(event).after)
-                .collect(
-                        Collectors.groupingBy(
-                                this::rangeOf,
-                                Collectors.mapping(ParkedStream::ordinal, Collectors.toList())));
-    }
-
-    private List<ParkedStream> parkedOf(MemberState member) {
-        if (!settings.isByEvent()) {
-            return parked.all().values().stream()
-                    .filter(each -> rangeOf(each).owner == member.session)
-                    .toList();
-        }
-        return parkedEvents
-                .retrying()
-                .filter(each -> {
-                    HashRange range = rangeOf(each);
-                    return range.owner == member.session && range.hold == HashRange.Hold.HELD;
-                })
-                .limit(RETRIES_ASSIGNED_MAX)
-                .toList();
+        return new MemberShare(this, member).assignment();
     }
 
     void onRetryEnded() {
@@ -321,7 +253,7 @@ public final class Group {
 
     /// {@return whether members may soon run out of events to retry, although more are left}
     boolean needsFurtherRetries() {
-        return endedRetries >= RETRIES_ASSIGNED_MAX / 2 && parkedEvents.retryingCount() > 0;
+        return endedRetries >= MemberShare.RETRIES_MAX / 2 && parkedEvents.retryingCount() > 0;
     }
 
     HashRange rangeOf(ParkedStream stream) {
