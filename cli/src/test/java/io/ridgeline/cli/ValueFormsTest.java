@@ -180,7 +180,8 @@ class ValueFormsTest {
                     "ZONE",
                     "URL",
                     "append|bulk|read|streams|mixed|commands",
-                    "shared|exclusive",
+                    "shared|exclusive|by-event",
+                    "none|stream|all",
                     "s|ms|us|ns");
 
     private static final String NATIVE =
