@@ -3,7 +3,6 @@ package io.ridgeline.simulation.group;
 import io.ridgeline.engine.group.Assignment;
 import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.Report;
-import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.spi.event.StreamKey;
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -16,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Schedules for one exclusive or shared group. Each public method is a schedule, needs an instance
-/// of its own, and throws a [Violation] if a promise is broken.
+/// of its own, and throws a `Violation` if a promise is broken.
 public final class GroupScripts extends ScriptedGroup {
     private Application shared(int parkedMax) {
         return create(new Application("g", settings(true, parkedMax), false, _ -> true));
