@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The events of a member that wait or are in flight. A stream is in at most one batch at a time,
 /// so a member that handles each batch in order keeps the order of each stream (G1). In a group by
-/// event, no event waits for another (G15).
+/// event, the events of a stream overtake each other (G15).
 final class DeliveryQueue {
     private static final int BATCH_BYTES = 1 << 20;
 

@@ -136,7 +136,7 @@ record SubscriptionSettings(SubscriptionInfo info) {
     }
 
     /// {@return the mode of a group that keeps the order of streams} One stream has one consumer at
-    /// a time, whatever the strategy.
+    /// a time under every strategy.
     GroupMode mode() {
         return (name().isToAll() || name().links().isPresent())
                         && !info.getNamedConsumerStrategy().equals(SINGLE)
