@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.config;
 
+import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
 import java.security.cert.Certificate;
@@ -8,11 +9,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Translates the keys for encryption into those of Quarkus, whose TLS registry loads the files.
+///
+/// The registry gets no `reload-period`, because it would start a reload in each period, on a new
+/// thread if the previous one has not ended. The node has a timer of its own.
 public final class TlsProperties {
     /// The name of the node's configuration in the TLS registry.
     public static final String NAME = "ridgeline";
@@ -34,11 +39,18 @@ public final class TlsProperties {
                         properties.put(PREFIX + "key-store.pem.0.cert", certificate);
                         properties.put(PREFIX + "key-store.pem.0.key", tls.key().orElse(""));
                     }
-                    properties.put(PREFIX + "reload-period", tls.reload().toSeconds() + "s");
                     properties.put("quarkus.management.tls-configuration-name", NAME);
                 });
         tls.clientCa().ifPresent(ca -> properties.put(PREFIX + "trust-store.pem.certs", ca));
         return properties;
+    }
+
+    /// {@return the files that the registry loads}
+    public static List<Path> files(RidgelineConfig.Tls tls) {
+        return Stream.of(tls.certificate(), tls.key(), tls.clientCa())
+                .flatMap(Optional::stream)
+                .map(Path::of)
+                .toList();
     }
 
     /// {@return whether the name of a certificate file is that of a PKCS12 file}

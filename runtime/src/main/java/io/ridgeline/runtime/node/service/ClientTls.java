@@ -7,17 +7,20 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.quarkus.tls.CertificateUpdatedEvent;
 import io.quarkus.tls.TlsConfiguration;
 import io.quarkus.tls.TlsConfigurationRegistry;
+import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.config.TlsProperties;
 import io.ridgeline.runtime.monitoring.SecurityChecks;
+import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.TrustOptions;
-import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Event;
 import jakarta.inject.Singleton;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -30,15 +33,20 @@ final class ClientTls {
     private static final Logger LOG = Logger.getLogger(ClientTls.class);
 
     private final Vertx vertx;
+    private final Event<CertificateUpdatedEvent> updates;
+    private final @Nullable TlsConfiguration configuration;
+    private final AtomicBoolean isReloading = new AtomicBoolean();
     private final @Nullable ReloadableSslContext context;
     private volatile List<X509Certificate> certificates = List.of();
 
-    ClientTls(TlsConfigurationRegistry registry, Vertx vertx) {
+    ClientTls(
+            TlsConfigurationRegistry registry,
+            Vertx vertx,
+            Event<CertificateUpdatedEvent> updates) {
         this.vertx = vertx;
-        context =
-                registry.get(TlsProperties.NAME)
-                        .map(configuration -> new ReloadableSslContext(load(configuration)))
-                        .orElse(null);
+        this.updates = updates;
+        configuration = registry.get(TlsProperties.NAME).orElse(null);
+        context = configuration == null ? null : new ReloadableSslContext(load(configuration));
     }
 
     /// {@return the context for new connections; empty if they are not encrypted}
@@ -52,16 +60,24 @@ final class ClientTls {
         return certificates;
     }
 
-    void onUpdate(@Observes CertificateUpdatedEvent event) {
-        if (context == null || !event.name().equals(TlsProperties.NAME)) {
+    /// Starts to look for renewed files, unless connections are not encrypted.
+    void startReloading(RidgelineConfig.Tls settings, NodeThreads threads) {
+        // Each event loop builds the server.
+        if (configuration == null || context == null || isReloading.getAndSet(true)) {
             return;
         }
-        try {
-            context.replace(load(event.tlsConfiguration()));
+        new CertificateReloader(TlsProperties.files(settings), () -> reload(configuration, context))
+                .start(threads.timer("tls"), settings.reload());
+    }
 
-        } catch (ConfigurationException e) {
-            LOG.errorf("the previous certificate remains in use: %s", e.getMessage());
+    private void reload(TlsConfiguration configuration, ReloadableSslContext context) {
+        if (!configuration.reload()) {
+            throw new ConfigurationException(
+                    "cannot read the files of ridgeline.tls.*; check their content and permissions");
         }
+        context.replace(load(configuration));
+        // Returns when Quarkus' own servers use the new files.
+        updates.fire(new CertificateUpdatedEvent(TlsProperties.NAME, configuration));
     }
 
     private SslContext load(TlsConfiguration configuration) {

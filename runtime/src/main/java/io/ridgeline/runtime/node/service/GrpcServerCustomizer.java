@@ -5,6 +5,7 @@ import io.grpc.DecompressorRegistry;
 import io.quarkus.grpc.api.ServerBuilderCustomizer;
 import io.quarkus.grpc.runtime.config.GrpcServerConfiguration;
 import io.ridgeline.runtime.call.RequestLimiter;
+import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.wire.LimitedGzipDecompressor;
 import io.vertx.grpc.VertxServerBuilder;
 import jakarta.inject.Singleton;
@@ -12,10 +13,12 @@ import jakarta.inject.Singleton;
 /// Configures the gRPC server: encryption, access control, and limits for requests.
 @Singleton
 final class GrpcServerCustomizer implements ServerBuilderCustomizer<VertxServerBuilder> {
+    private final Node node;
     private final CallGuards guards;
     private final ClientTls tls;
 
-    GrpcServerCustomizer(CallGuards guards, ClientTls tls) {
+    GrpcServerCustomizer(Node node, CallGuards guards, ClientTls tls) {
+        this.node = node;
         this.guards = guards;
         this.tls = tls;
     }
@@ -33,5 +36,7 @@ final class GrpcServerCustomizer implements ServerBuilderCustomizer<VertxServerB
                 .nettyBuilder()
                 .flowControlWindow(RequestLimiter.WINDOW_BYTES);
         guards.startTimers();
+        tls.startReloading(
+                node.configuration().values().tls(), node.features().context().threads());
     }
 }
