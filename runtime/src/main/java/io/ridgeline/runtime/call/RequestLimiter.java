@@ -23,6 +23,9 @@ public final class RequestLimiter extends ServerStreamTracer.Factory implements 
     /// The HTTP/2 flow-control window: what a client may send before the call reads it.
     public static final int WINDOW_BYTES = 512 << 10;
 
+    /// The maximum size of a request beyond the transaction in it.
+    public static final long MESSAGE_OVERHEAD_BYTES = 1 << 20;
+
     /// The maximum size of a small request. A quarter of the memory is reserved for these.
     private static final int SMALL_REQUEST_BYTES = 64 << 10;
 
@@ -115,8 +118,12 @@ public final class RequestLimiter extends ServerStreamTracer.Factory implements 
     }
 
     private Refusal tooLarge(long bytes) {
-        return Refusal.tooLarge(
-                "message", "ridgeline.limits.transaction-bytes", "bytes", bytes, requestBytesMax);
+        String key = "ridgeline.limits.transaction-bytes";
+        return Refusal.of(
+                ErrorCode.TOO_LARGE,
+                "message: %d bytes, the limit is %d (%s plus %d MiB)"
+                        .formatted(bytes, requestBytesMax, key, MESSAGE_OVERHEAD_BYTES >> 20),
+                Refusal.tooLarge("message", key, "bytes", bytes, requestBytesMax).metadata());
     }
 
     /// {@return the refusal of a request that is not complete in time}

@@ -10,6 +10,7 @@ import io.ridgeline.runtime.refusal.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,30 @@ class RequestLimiterTest {
         assertThat(request.refusals).containsExactly(ErrorCode.TOO_LARGE);
         request.call.streamClosed(Status.CANCELLED);
         assertThat(memory.usedBytes()).isZero();
+    }
+
+    @Test
+    void theRefusalOfALargeMessageSaysHowItsLimitFollowsFromTheKey() {
+        long limit = 65_536 + RequestLimiter.MESSAGE_OVERHEAD_BYTES;
+        limiter = new RequestLimiter(new MemoryShare(4 * limit), limit, LONG);
+        TrackedCall call = (TrackedCall) limiter.newServerStreamTracer("m", new Metadata());
+        List<Refusal> refusals = new ArrayList<>();
+        call.onMethodKnown(true, refusals::add);
+
+        call.inboundMessage(0);
+        call.inboundWireSize(1_200_000);
+
+        assertThat(refusals)
+                .containsExactly(
+                        Refusal.of(
+                                ErrorCode.TOO_LARGE,
+                                "message: 1200000 bytes, the limit is 1114112"
+                                        + " (ridgeline.limits.transaction-bytes plus 1 MiB)",
+                                Map.of(
+                                        "field", "message",
+                                        "limit", "ridgeline.limits.transaction-bytes",
+                                        "bytes", "1200000",
+                                        "max", "1114112")));
     }
 
     @Test

@@ -17,9 +17,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// The access control and the limits for requests that all gRPC calls pass.
 @Singleton
 final class CallGuards {
-    /// The maximum size of a request beyond the transaction in it.
-    private static final long MESSAGE_OVERHEAD_BYTES = 1 << 20;
-
     private static final Duration LIMITS_INTERVAL = Duration.ofMillis(500);
     private static final Duration USERS_INTERVAL = Duration.ofSeconds(3);
     private static final Duration KEYS_INTERVAL = Duration.ofMillis(200);
@@ -35,7 +32,9 @@ final class CallGuards {
         this.node = node;
         this.access = access;
         RidgelineConfig config = node.configuration().values();
-        messageBytesMax = config.limits().transactionBytes().asLongValue() + MESSAGE_OVERHEAD_BYTES;
+        messageBytesMax =
+                config.limits().transactionBytes().asLongValue()
+                        + RequestLimiter.MESSAGE_OVERHEAD_BYTES;
         limiter =
                 new RequestLimiter(
                         node.features().memory().share(MemoryUse.REQUESTS),
