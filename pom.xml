@@ -116,6 +116,7 @@
     <resources-plugin.version>3.3.1</resources-plugin.version>
     <jar-plugin.version>3.4.2</jar-plugin.version>
     <install-plugin.version>3.1.4</install-plugin.version>
+    <deploy-plugin.version>3.1.4</deploy-plugin.version>
     <compiler-plugin.version>3.16.0</compiler-plugin.version>
     <surefire.version>3.6.1</surefire.version>
     <jacoco.version>0.8.15</jacoco.version>
@@ -137,6 +138,8 @@
     <native-plugin.version>0.11.5</native-plugin.version>
     <source-plugin.version>3.4.0</source-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
+    <!-- Later versions need Maven 3.9. -->
+    <flatten-plugin.version>1.8.0</flatten-plugin.version>
     <gpg-plugin.version>3.2.8</gpg-plugin.version>
     <central-plugin.version>0.12.0</central-plugin.version>
 
@@ -414,6 +417,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
           <version>${install-plugin.version}</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-deploy-plugin</artifactId>
+          <version>${deploy-plugin.version}</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -708,11 +716,29 @@
         <module>compatibility</module>
       </modules>
     </profile>
-    <!-- Publishes the modules that users build against to Maven Central; see docs/internals/releasing.md. -->
+    <!-- Gives the modules that users build against the form in which they are published; adapters/build activates it. -->
     <profile>
-      <id>central</id>
+      <id>libraries</id>
       <build>
         <plugins>
+          <!-- A published POM has no parent and no test dependencies, which name modules that are not published. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <version>${flatten-plugin.version}</version>
+            <configuration>
+              <flattenMode>ossrh</flattenMode>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>flatten</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
@@ -733,6 +759,13 @@
               <quiet>true</quiet>
               <doclint>none</doclint>
               <detectJavaApiLink>false</detectJavaApiLink>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <!-- The pages that list the uses of each class are half of the output for generated code. -->
+              <use>false</use>
+              <additionalJOptions>
+                <option>-J-XX:TieredStopAtLevel=1</option>
+                <option>-J-XX:+UseSerialGC</option>
+              </additionalJOptions>
               <excludePackageNames>*.internal</excludePackageNames>
             </configuration>
             <executions>
@@ -743,6 +776,14 @@
               </execution>
             </executions>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Signs what adapters/build has built, and publishes it to Maven Central; see docs/internals/releasing.md. -->
+    <profile>
+      <id>central</id>
+      <build>
+        <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-gpg-plugin</artifactId>
@@ -805,6 +846,16 @@
               <executions>
                 <execution>
                   <id>default-test</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-failsafe-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default</id>
                   <phase>none</phase>
                 </execution>
               </executions>

@@ -59,20 +59,6 @@
       <artifactId>spring-test</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the build order only: the Testcontainers test builds an image of it. -->
-    <dependency>
-      <groupId>io.ridgeline</groupId>
-      <artifactId>ridgeline-dist</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
@@ -111,4 +97,32 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- -Dquick runs no tests, and so needs no server. -->
+    <profile>
+      <id>tests-with-server</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <!-- For the build order only: the Testcontainers test builds an image of it. -->
+        <dependency>
+          <groupId>io.ridgeline</groupId>
+          <artifactId>ridgeline-dist</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
