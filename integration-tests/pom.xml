@@ -309,6 +309,8 @@
             <ridgeline.fork>1${surefire.forkNumber}</ridgeline.fork>
             <ridgeline.version>${project.version}</ridgeline.version>
             <ridgeline.repository>${settings.localRepository}</ridgeline.repository>
+            <maven.settings.global>${session.request.globalSettingsFile.path}</maven.settings.global>
+            <maven.settings.user>${session.request.userSettingsFile.path}</maven.settings.user>
             <it.kill.rounds>${it.kill.rounds}</it.kill.rounds>
             <it.subscription.readers>${it.subscription.readers}</it.subscription.readers>
             <it.connections>${it.connections}</it.connections>

@@ -1,0 +1,195 @@
+package io.ridgeline.it.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ridgeline.it.process.CodeBlock;
+import io.ridgeline.it.process.Command;
+import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.TestEnvironment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Publishes the client and the adapters to a repository in a folder, and builds an application
+/// against it. Both builds run on copies outside the checkout.
+@Tag("ci")
+class PublishedLibrariesIT {
+    private static final Path ROOT = TestEnvironment.root();
+    private static final String GROUP = "io/ridgeline";
+    private static final String VERSION = System.getProperty("ridgeline.version");
+
+    @TempDir private static Path folder;
+
+    @BeforeAll
+    static void publish() throws IOException {
+        maven().prepare();
+        Path checkout = copy(ROOT, "checkout");
+        succeeds(
+                maven().command(
+                                checkout,
+                                checkout.resolve("adapters/build").toString(),
+                                "deploy",
+                                "-DaltDeploymentRepository=folder::" + repository().toUri()));
+        assertThat(checkout.resolve("server/target")).doesNotExist();
+        // From here on, only the repository in the folder has the libraries.
+        Files.move(maven().localRepository().resolve(GROUP), folder.resolve("installed"));
+    }
+
+    /// JUnit would log a warning for each of the thousands of links.
+    @AfterAll
+    static void deleteLocalRepository() throws IOException {
+        TestEnvironment.delete(maven().localRepository());
+    }
+
+    @Test
+    void theDocumentedCommandInstallsTheClientAndEveryAdapter() throws IOException {
+        assertThat(CodeBlock.of(ROOT.resolve("adapters/README.md"), "sh install").strip())
+                .isEqualTo("adapters/build install");
+        assertThat(names(folder.resolve("installed")))
+                .containsExactlyInAnyOrderElementsOf(libraries());
+        assertThat(names(repository().resolve(GROUP)))
+                .containsExactlyInAnyOrderElementsOf(libraries());
+    }
+
+    @Test
+    void everyLibraryHasClassesSourcesAndJavadoc() throws IOException {
+        for (String library : libraries()) {
+            assertThat(entries(library, ".jar")).as(library).anyMatch(e -> e.endsWith(".class"));
+            assertThat(entries(library, "-sources.jar"))
+                    .as(library)
+                    .anyMatch(entry -> entry.endsWith(".java"));
+            assertThat(entries(library, "-javadoc.jar")).as(library).contains("index.html");
+        }
+    }
+
+    @Test
+    void theJarsHaveWhatAnnotationProcessorsAndPluginsGenerate() throws IOException {
+        assertThat(entries("ridgeline-spring-boot-starter", ".jar"))
+                .contains("META-INF/spring-configuration-metadata.json");
+        assertThat(entries("ridgeline-quarkus", ".jar"))
+                .contains("META-INF/quarkus-extension.properties");
+        assertThat(entries("ridgeline-quarkus-deployment", ".jar"))
+                .contains("META-INF/quarkus-build-steps.list");
+    }
+
+    @Test
+    void pomsNameOnlyPublishedArtifactsAndHaveWhatMavenCentralRequires() throws IOException {
+        List<String> libraries = libraries();
+        for (String library : libraries) {
+            XmlFile pom = XmlFile.read(published(library, ".pom"));
+            assertThat(pom.texts("//*[groupId='io.ridgeline']/artifactId"))
+                    .as(library)
+                    .contains(library)
+                    .isSubsetOf(libraries);
+            assertThat(pom.texts("//dependency[scope='test' or not(version)]/artifactId"))
+                    .as(library)
+                    .isEmpty();
+            for (String element :
+                    List.of("name", "description", "url", "licenses", "developers", "scm")) {
+                assertThat(pom.texts("/project/" + element))
+                        .as("%s of %s", element, library)
+                        .singleElement()
+                        .asString()
+                        .isNotBlank()
+                        .doesNotContain("${");
+            }
+        }
+    }
+
+    @Test
+    void anApplicationBuildsAndPassesItsTests() throws IOException {
+        Path application = copy(ROOT.resolve("examples/spring-cart"), "spring-cart");
+
+        succeeds(
+                maven().command(application, "mvn", "verify", "-DfailIfNoTests")
+                        .with("PATH", ROOT + ":" + System.getenv("PATH"))
+                        // A training run would write to the folders of this build.
+                        .with("RIDGELINE_CACHES", "off"));
+
+        assertThat(names(maven().localRepository().resolve(GROUP)))
+                .containsExactlyInAnyOrder(
+                        "ridgeline-api",
+                        "ridgeline-client",
+                        "ridgeline-adapter-support",
+                        "ridgeline-spring-boot-starter");
+    }
+
+    private static Path repository() {
+        return folder.resolve("published");
+    }
+
+    private static IsolatedMaven maven() {
+        return new IsolatedMaven(folder.resolve("maven"), repository());
+    }
+
+    /// {@return the artifact ids of the API, the client and all adapters}
+    private static List<String> libraries() throws IOException {
+        List<String> libraries = new ArrayList<>(List.of("ridgeline-api", "ridgeline-client"));
+        Path adapters = ROOT.resolve("adapters");
+        for (String module : XmlFile.read(adapters.resolve("pom.xml")).texts("//module")) {
+            if (!module.endsWith("example")) {
+                Path pom = adapters.resolve(module).resolve("pom.xml");
+                libraries.addAll(XmlFile.read(pom).texts("/project/artifactId"));
+            }
+        }
+        return libraries;
+    }
+
+    /// {@return a published file, whose name has a timestamp if the version is a snapshot}
+    private static Path published(String library, String suffix) throws IOException {
+        Path version = repository().resolve(GROUP).resolve(library).resolve(VERSION);
+        List<String> poms = names(version).stream().filter(name -> name.endsWith(".pom")).toList();
+        assertThat(poms).as(library).hasSize(1);
+        return version.resolve(poms.getFirst().replace(".pom", suffix));
+    }
+
+    private static List<String> entries(String library, String suffix) throws IOException {
+        try (ZipFile jar = new ZipFile(published(library, suffix).toFile())) {
+            return jar.stream().map(ZipEntry::getName).toList();
+        }
+    }
+
+    private static List<String> names(Path parent) throws IOException {
+        try (Stream<Path> children = Files.list(parent)) {
+            return children.map(child -> String.valueOf(child.getFileName())).toList();
+        }
+    }
+
+    /// Copies sources, without what builds have created.
+    private static Path copy(Path sources, String name) throws IOException {
+        Path copy = Files.createDirectories(folder.resolve(name));
+        String line =
+                """
+                cd "$0"
+                find . \\( -name target -o -name node_modules -o -name .git -o -path ./data \\) -prune -o -type f -print0 \\
+                  | tar -c --null -T - | tar -x -C "$1"
+                """;
+        succeeds(
+                Command.of(
+                        folder,
+                        "bash",
+                        "-eo",
+                        "pipefail",
+                        "-c",
+                        line,
+                        sources.toString(),
+                        copy.toString()));
+        return copy;
+    }
+
+    private static void succeeds(Command command) {
+        Outcome outcome = command.run(Duration.ofMinutes(14));
+        assertThat(outcome.exit()).as("%s", outcome).isZero();
+    }
+}
