@@ -617,40 +617,6 @@
         <test.excluded>long</test.excluded>
       </properties>
     </profile>
-    <!-- .ci/verify installs tools during the build. The modules that create the caches wait for it before their integration tests. -->
-    <profile>
-      <id>await-preparation</id>
-      <activation>
-        <property>
-          <name>it.prepared</name>
-        </property>
-      </activation>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.codehaus.mojo</groupId>
-              <artifactId>exec-maven-plugin</artifactId>
-              <executions>
-                <execution>
-                  <id>await-preparation</id>
-                  <phase>pre-integration-test</phase>
-                  <goals>
-                    <goal>exec</goal>
-                  </goals>
-                  <configuration>
-                    <executable>${maven.multiModuleProjectDirectory}/.ci/await-preparation</executable>
-                    <arguments>
-                      <argument>${it.prepared}</argument>
-                    </arguments>
-                  </configuration>
-                </execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
     <!-- All tests. A test that -Dit.test names runs whatever its tag. -->
     <profile>
       <id>long</id>

@@ -409,6 +409,38 @@
         </dependency>
       </dependencies>
     </profile>
+    <!-- .ci/verify installs tools during the build. -->
+    <profile>
+      <id>await-preparation</id>
+      <activation>
+        <property>
+          <name>it.prepared</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>await-preparation</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${maven.multiModuleProjectDirectory}/.ci/await-preparation</executable>
+                  <arguments>
+                    <argument>${it.prepared}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Larger tests, one at a time. -->
     <profile>
       <id>long</id>

@@ -124,5 +124,37 @@
         </dependency>
       </dependencies>
     </profile>
+    <!-- .ci/verify creates the base images during the build. -->
+    <profile>
+      <id>await-containers</id>
+      <activation>
+        <property>
+          <name>it.containers</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>await-containers</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${maven.multiModuleProjectDirectory}/.ci/await-preparation</executable>
+                  <arguments>
+                    <argument>${it.containers}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>
