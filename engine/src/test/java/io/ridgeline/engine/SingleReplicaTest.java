@@ -23,15 +23,21 @@ import io.ridgeline.engine.request.StreamVersions;
 import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.Role;
+import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Tag;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A single replica runs the same protocol as any other cluster.
 class SingleReplicaTest {
@@ -345,6 +351,60 @@ class SingleReplicaTest {
 
             assertThat(node.appended(transaction(event(1, "s", "b"))))
                     .isEqualTo(conflict(1, Reason.OTHER_CONTENT));
+        }
+
+        @ParameterizedTest
+        @CsvSource(
+                delimiter = '|',
+                textBlock =
+                        """
+                        {A}       | {B}       | a | true
+                        {A}       | ''        | a | true
+                        {}        | {B}       | a | true
+                        {A,"k":1} | {B,"k":1} | a | true
+                        {"k":1}   | {B,"k":1} | a | true
+                        {A}       | {B}       | b | false
+                        {A,"k":1} | {B,"k":2} | a | false
+                        {A,"k":1} | {B}       | a | false
+                        {"k":{A}} | {"k":{B}} | a | false
+                        {}        | ''        | a | false
+                        """)
+        void withOnlyAnotherTraceContextIsARepeat(
+                String first, String second, String secondData, boolean isRepeat) {
+            node.appended(traced(first, "a", List.of()));
+
+            assertThat(node.appended(traced(second, secondData, List.of())))
+                    .matches(result ->
+                            isRepeat
+                                    ? result instanceof Appended appended && appended.duplicate()
+                                    : result.equals(conflict(1, Reason.OTHER_CONTENT)));
+        }
+
+        @Test
+        void withAnotherTraceContextAndOtherTagsIsAnError() {
+            node.appended(traced("{A}", "a", List.of(new Tag("k", "1"))));
+
+            assertThat(node.appended(traced("{B}", "a", List.of(new Tag("k", "2")))))
+                    .isEqualTo(conflict(1, Reason.OTHER_CONTENT));
+        }
+
+        /// @param metadata in which `A` and `B` stand for two trace contexts
+        private static Transaction traced(String metadata, String data, List<Tag> tags) {
+            String member = "\"traceparent\":\"00-%s-00f067aa0ba902b7-01\"";
+            String whole =
+                    metadata.replace("A", member.formatted("1".repeat(32)))
+                            .replace("B", member.formatted("2".repeat(32)));
+            return transaction(
+                    new NewEvent(
+                            new UUID(0, 1),
+                            "s",
+                            "happened",
+                            "",
+                            1_000,
+                            0,
+                            tags,
+                            StandardCharsets.UTF_8.encode(whole),
+                            StandardCharsets.UTF_8.encode(data)));
         }
 
         @Test

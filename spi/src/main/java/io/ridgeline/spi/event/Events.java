@@ -290,8 +290,9 @@ public final class Events {
     /// {@return whether the current event of another cursor has the same id, stream, type, content
     /// type, schema, tags, metadata and data}
     ///
-    /// Creation time, sequence and version may differ (M11). If one of the events is erased, only
-    /// their ids and streams are compared.
+    /// Creation time, sequence and version may differ (M11). So may a W3C `traceparent` that is the
+    /// first member of the metadata, unless one of the events is purged. If one of the events is
+    /// erased, only their ids and streams are compared.
     public boolean sameContent(Events other) {
         if (idHigh() != other.idHigh()
                 || idLow() != other.idLow()
@@ -304,8 +305,17 @@ public final class Events {
                 && type().equals(other.type())
                 && contentType().equals(other.contentType())
                 && (isPurged() == other.isPurged()
-                        ? content().equals(other.content())
+                        ? content().equals(other.content()) || differsOnlyInTrace(other)
                         : digest().equals(other.digest()));
+    }
+
+    private boolean differsOnlyInTrace(Events other) {
+        // The data and the extension follow the metadata.
+        return !isPurged()
+                && TracedMetadata.differOnlyInTrace(metadata(), other.metadata())
+                && dataLength == other.dataLength
+                && Arrays.equals(bytes, dataOffset, end, other.bytes, other.dataOffset, other.end)
+                && tags().equals(other.tags());
     }
 
     /// {@return whether a trim has deleted the event, and its tags, metadata and data are gone}
