@@ -42,6 +42,10 @@ public final class Protocol {
     /// cluster's own records can be checked for losses.
     public static final int SAFE_DELETION = 7;
 
+    /// The first log version with the snapshots of clients, which older nodes neither hide nor
+    /// erase.
+    public static final int SNAPSHOTS = 7;
+
     /// The supported versions. A release that raises the highest one keeps the one before, so that
     /// nodes can be upgraded one after the other.
     public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 7);

@@ -12,6 +12,12 @@ public final class ReservedNames {
     /// Precedes the name of a stream in the name of the stream with its notices of erasures.
     public static final String NOTICE_PREFIX = "$erased/";
 
+    /// Precedes the name of a stream in the name of the stream with its snapshots.
+    public static final String SNAPSHOT_PREFIX = "$snapshot/";
+
+    /// The type of snapshots.
+    public static final String SNAPSHOT_TYPE = "$snapshot";
+
     /// The type of the events of a metadata stream.
     public static final String METADATA_TYPE = "$metadata";
 

@@ -10,6 +10,7 @@ import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.engine.retention.MetadataLimits;
 import io.ridgeline.engine.settings.Limits;
@@ -79,7 +80,7 @@ public final class Sequencer {
         if (refuseBySize(request, transaction.lengthBytes())
                 || decideByIds(request, transaction)
                 || waitsForLock.test(request)
-                || (transaction.isTrim() && refuseByLogVersion(request))
+                || (request.needsLogVersion() && refuseByLogVersion(request))
                 || decideByConditions(request)
                 || refuseByLimits(request, transaction, available)) {
             return;
@@ -213,7 +214,7 @@ public final class Sequencer {
     /// use the space that events must leave free (K7).
     private long bytesFree(Transaction transaction) {
         String stream = transaction.streams().getFirst().stream();
-        return !SystemNames.isClientStream(stream)
+        return !(SystemNames.isClientStream(stream) || SnapshotStreams.isIn(transaction))
                         || (MetadataStreams.isMetadata(stream) && enforcesLimits(transaction))
                 ? context.clientBytesFree()
                 : context.appendBytesFree();

@@ -105,6 +105,9 @@ public final class ExecuteTransaction {
 
     /// {@return the protocol version that a node needs to understand the request}
     public int neededVersion() {
+        if (SnapshotStreams.isIn(transaction)) {
+            return Protocol.SNAPSHOTS;
+        }
         if (Erasure.isIn(transaction)) {
             return Protocol.ERASURES;
         }
@@ -123,6 +126,11 @@ public final class ExecuteTransaction {
             }
         }
         return Protocol.VERSIONS.min();
+    }
+
+    /// {@return whether all replicas must understand the request, and not only the coordinator}
+    public boolean needsLogVersion() {
+        return transaction.isTrim() || SnapshotStreams.isIn(transaction);
     }
 
     private boolean needsTombstones() {

@@ -6,6 +6,7 @@ package io.ridgeline.engine.request;
 /// | --- | --- | --- | --- | --- |
 /// | application event | not reserved | not reserved | clients | readers and groups |
 /// | [metadata][MetadataStreams] | `$$NAME` | `$metadata` | clients | readers |
+/// | [snapshot][SnapshotStreams] | `$snapshot/NAME` | `$snapshot` | clients | readers of that stream |
 /// | placeholder | that of the hidden event | `$skipped` | nobody | readers |
 /// | notice of an erasure | `$erased/NAME` | `$erasure` | nodes | those that ask for it |
 /// | trims, and the records of nodes | reserved | reserved | nodes | nodes |
@@ -22,8 +23,14 @@ public final class SystemNames {
         return isReserved(type);
     }
 
-    /// {@return whether clients can append to a stream} That includes the metadata of their
-    /// streams.
+    /// {@return the stream that some metadata or snapshots belong to; any other name as it is} It
+    /// gives them their default partition key and their access rights.
+    public static String subjectOf(String stream) {
+        return MetadataStreams.subjectOf(SnapshotStreams.subjectOf(stream));
+    }
+
+    /// {@return whether clients append their own events to a stream} That includes the metadata of
+    /// their streams, but not the snapshots, which are derived from these events.
     public static boolean isClientStream(String stream) {
         return !isReserved(MetadataStreams.subjectOf(stream));
     }

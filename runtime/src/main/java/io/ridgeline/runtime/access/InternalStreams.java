@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.access;
 
+import io.ridgeline.engine.request.SnapshotStreams;
+
 /// The streams that nodes keep for themselves in the partitions of clients. Clients can neither
 /// append to them nor see their events.
 public final class InternalStreams {
@@ -43,6 +45,8 @@ public final class InternalStreams {
 
     /// {@return whether lists of streams and exports leave a stream out}
     public static boolean isUnlisted(String stream) {
-        return contains(stream) || NoticeStreams.contains(stream);
+        return contains(stream)
+                || NoticeStreams.contains(stream)
+                || SnapshotStreams.contains(stream);
     }
 }

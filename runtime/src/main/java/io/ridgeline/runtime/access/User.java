@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.access;
 
-import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.engine.request.SystemNames;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -82,6 +82,6 @@ public record User(String name, Set<Role> roles, List<String> streamPrefixes) {
     /// {@return whether the user's rights extend to a stream}
     boolean mayAccess(String stream) {
         return StreamPrefixes.match(
-                streamPrefixes, MetadataStreams.subjectOf(NoticeStreams.subjectOf(stream)));
+                streamPrefixes, SystemNames.subjectOf(NoticeStreams.subjectOf(stream)));
     }
 }

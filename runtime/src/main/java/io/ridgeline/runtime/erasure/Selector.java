@@ -94,7 +94,7 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
                                 List.of(new Tag(name("tag.key", tag.getKey()), tag.getValue())))));
     }
 
-    /// {@return some events of streams that have different partition keys}
+    /// {@return some events of streams that share no transaction}
     static Selector inStreams(Set<StreamKey> streams, Predicate<Events> isWanted) {
         return new Selector(
                 streams.stream().map(StreamKey::partitionKey).collect(Collectors.toSet()),

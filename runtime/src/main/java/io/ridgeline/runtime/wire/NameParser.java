@@ -5,6 +5,7 @@ import static io.ridgeline.api.v1.Tag.VALUE_FIELD_NUMBER;
 
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -43,21 +44,24 @@ public final class NameParser {
     }
 
     public String stream() {
-        return recent(streams, "events.stream", MetadataStreams::isMetadata);
+        return recent(streams, "events.stream", NameParser::hasSubject);
     }
 
     public String type() {
-        return recent(types, "events.type", MetadataStreams.TYPE::equals);
+        return recent(
+                types,
+                "events.type",
+                type -> type.equals(MetadataStreams.TYPE) || type.equals(SnapshotStreams.TYPE));
     }
 
-    /// {@return the name of a stream, or of its metadata}
+    private static boolean hasSubject(String stream) {
+        return MetadataStreams.isMetadata(stream) || SnapshotStreams.contains(stream);
+    }
+
+    /// {@return the name of a stream, of its metadata, or of its snapshots}
     public String streamName(String field) {
         return unreservedName(
-                field,
-                "ridgeline.limits.name-bytes",
-                bytesMax,
-                in.size(),
-                MetadataStreams::isMetadata);
+                field, "ridgeline.limits.name-bytes", bytesMax, in.size(), NameParser::hasSubject);
     }
 
     /// {@return a stream id or a type}

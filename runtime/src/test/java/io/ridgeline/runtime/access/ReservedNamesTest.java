@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Condition;
@@ -20,13 +21,16 @@ class ReservedNamesTest {
         assertThat(SystemNames.isReserved(ReservedNames.PREFIX)).isTrue();
         assertThat(ReservedNames.METADATA_PREFIX + "a").isEqualTo(MetadataStreams.of("a"));
         assertThat(ReservedNames.NOTICE_PREFIX + "a").isEqualTo(NoticeStreams.of("a"));
+        assertThat(SnapshotStreams.subjectOf(ReservedNames.SNAPSHOT_PREFIX + "a")).isEqualTo("a");
         assertThat(
                         List.of(
+                                ReservedNames.SNAPSHOT_TYPE,
                                 ReservedNames.METADATA_TYPE,
                                 ReservedNames.NOTICE_TYPE,
                                 ReservedNames.SKIPPED_TYPE,
                                 ReservedNames.GIVEN_UP_TYPE))
                 .containsExactly(
+                        SnapshotStreams.TYPE,
                         MetadataStreams.TYPE,
                         NoticeStreams.TYPE,
                         HiddenEvents.PLACEHOLDER_TYPE,

@@ -14,7 +14,8 @@ import static io.ridgeline.runtime.refusal.RefusedException.invalid;
 
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.wire.ProtoReader;
-import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.engine.request.SnapshotStreams;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.engine.request.TransactionStep;
 import io.ridgeline.engine.transaction.MultiKeyTransaction;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -187,13 +188,14 @@ public final class AppendRequestParser {
         if (trim != null && (areParts || !read.isEmpty())) {
             throw invalid("trim", "cannot be combined with events, or with other partition keys");
         }
+        SnapshotCheck.requireAppend(read, areParts, erasureNotices != null);
         if (erasureNotices != null && !read.isEmpty()) {
             conditions = conditions == null ? new ConditionParser(in, names) : conditions;
-            conditions.expectNotices(read.getFirst().stream(), erasureNotices);
+            conditions.expectNotices(streamOfState(read), erasureNotices);
         }
         if (firstVersion != null && !read.isEmpty() && !areParts) {
             conditions = conditions == null ? new ConditionParser(in, names) : conditions;
-            conditions.expectNotTrimmed(read.getFirst().stream(), firstVersion);
+            conditions.expectNotTrimmed(streamOfState(read), firstVersion);
         }
         Transaction transaction =
                 trim == null
@@ -201,6 +203,11 @@ public final class AppendRequestParser {
                         : trim.toTransaction(partitionKey, nowMicros);
         return toParsedAppend(
                 transaction, conditions, timeoutMillis, traceparent, afterOrdinal, bytes);
+    }
+
+    /// {@return the stream whose state the writer has cached}
+    private static String streamOfState(List<NewEvent> events) {
+        return SnapshotStreams.subjectOf(events.getFirst().stream());
     }
 
     private String parseTraceparent() {
@@ -221,10 +228,10 @@ public final class AppendRequestParser {
             return Transaction.of(givenKey, read);
         }
         String stream = read.getFirst().stream();
-        String key = MetadataStreams.subjectOf(stream);
+        String key = SystemNames.subjectOf(stream);
         for (NewEvent event : read) {
             if (!event.stream().equals(stream)
-                    && !MetadataStreams.subjectOf(event.stream()).equals(key)) {
+                    && !SystemNames.subjectOf(event.stream()).equals(key)) {
                 throw invalid(
                         "partition_key",
                         "is needed for events of several streams, here \"%s\" and \"%s\""

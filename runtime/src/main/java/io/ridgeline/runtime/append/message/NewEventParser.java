@@ -12,6 +12,7 @@ import static io.ridgeline.api.v1.NewEvent.TYPE_FIELD_NUMBER;
 import static io.ridgeline.runtime.refusal.RefusedException.invalid;
 
 import io.ridgeline.api.wire.ProtoReader;
+import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -67,7 +68,9 @@ record NewEventParser(ProtoReader in, NameParser names, AppendLimits limits, lon
             }
         }
         check(place, id, stream, type, (long) data.remaining() + metadata.remaining());
-        if (SystemNames.isReserved(stream) || SystemNames.isSystemEvent(type)) {
+        if (SnapshotStreams.contains(stream) || type.equals(SnapshotStreams.TYPE)) {
+            SnapshotCheck.requireEvent(stream, type, tags);
+        } else if (SystemNames.isReserved(stream) || SystemNames.isSystemEvent(type)) {
             MetadataCheck.require(
                     stream, type, contentType.isEmpty() || contentType.equals(JSON), data);
         }

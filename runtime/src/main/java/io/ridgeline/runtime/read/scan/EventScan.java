@@ -4,6 +4,7 @@ import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.order.LogMerge;
+import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
@@ -51,6 +52,7 @@ public abstract sealed class EventScan implements AutoCloseable permits SerialSc
             EventFilter filter,
             long limit,
             Map<Partition, ReadIndex.UpTo> ends,
+            boolean isOfStream,
             boolean isEndless,
             boolean followsChildren) {}
 
@@ -77,6 +79,7 @@ public abstract sealed class EventScan implements AutoCloseable permits SerialSc
                         EVERYTHING,
                         Long.MAX_VALUE,
                         Map.of(ofKey.owner(), end),
+                        true,
                         false,
                         true);
         return new SerialScan(
@@ -157,7 +160,9 @@ public abstract sealed class EventScan implements AutoCloseable permits SerialSc
     final boolean deliver(
             PartitionCursor cursor, Transaction transaction, Events event, long passed) {
         boolean goesOn = true;
-        if (!scope.access().canSee(event) || scope.filter().hides(event)) {
+        if (!scope.access().canSee(event)
+                || scope.filter().hides(event)
+                || (!scope.isOfStream() && SnapshotStreams.contains(event.stream()))) {
             cursor.onGap();
         } else if (scope.filter().matches(event)) {
             eventsLeft--;

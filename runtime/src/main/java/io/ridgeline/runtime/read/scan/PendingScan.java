@@ -79,6 +79,7 @@ public final class PendingScan {
                         filter == null ? request.filter().get() : filter,
                         request.limit(),
                         ends,
+                        request.source() instanceof ScanRequest.Source.OfStream,
                         end == null,
                         request.followsChildren());
         return merge == null

@@ -8,7 +8,7 @@ import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
-import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.position.Positions;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -215,7 +215,7 @@ public record ScanRequest(
             throw RefusedException.invalid("stream", "is empty");
         }
         return new StreamKey(
-                partitionKey.isEmpty() ? MetadataStreams.subjectOf(stream) : partitionKey, stream);
+                partitionKey.isEmpty() ? SystemNames.subjectOf(stream) : partitionKey, stream);
     }
 
     /// {@return whether the scan goes on in the children of a partition that has ended}
