@@ -95,6 +95,7 @@
     <slf4j.version>2.0.17</slf4j.version>
     <jmdns.version>3.6.3</jmdns.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <jackson3.version>3.1.8</jackson3.version>
     <re2j.version>1.8</re2j.version>
     <avro.version>1.12.2</avro.version>
     <lit-html.version>3.3.2</lit-html.version>

@@ -2,13 +2,12 @@ package io.ridgeline.client;
 
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.client.KnownAggregate.Revision;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Runs commands on one kind of aggregate: loads the state of a stream, decides, and appends at the
 /// version that the decision has seen. After a conflict it reads the missing events, and decides
@@ -30,24 +29,33 @@ import java.util.function.Function;
 ///
 /// @param <S> the type of the state, which must be immutable
 public final class Aggregates<S> {
-    private static final long PAUSE_MICROS_MAX = 100_000;
-
     private final RidgelineClient client;
     private final Aggregate<S> empty;
     private final BiFunction<S, RecordedEvent, S> evolve;
-    private final int attemptsMax;
+    private final ConflictRetries retries;
     private final boolean allowsTrimmed;
     private final boolean refusesPlaceholders;
     private final AggregateCache<S> cache;
+    private final @Nullable AggregateSnapshots<S> snapshots;
 
     private Aggregates(Builder<S> builder) {
         client = builder.client;
         empty = new Aggregate<>(builder.initial, -1);
         evolve = builder.evolve;
-        attemptsMax = builder.attemptsMax;
+        retries = builder.retries;
         allowsTrimmed = builder.allowsTrimmed;
         refusesPlaceholders = builder.refusesPlaceholders;
         cache = new AggregateCache<>(builder.cacheSize);
+        // These options decide which streams have a state, so each choice has its own snapshots.
+        String format =
+                builder.snapshotFormat
+                        + (allowsTrimmed ? ";trimmed" : "")
+                        + (refusesPlaceholders ? ";complete" : "");
+        snapshots =
+                builder.snapshotCodec == null
+                        ? null
+                        : new AggregateSnapshots<>(
+                                client, format, builder.snapshotCodec, builder.snapshotEvents);
     }
 
     /// Loads a stream whose partition key is its name, like [#load(String, String)].
@@ -72,9 +80,12 @@ public final class Aggregates<S> {
                 source,
                 () -> {
                     KnownAggregate<S> cached = cache.get(source);
-                    return (cached == null
+                    if (cached != null) {
+                        return latest(source, cached).aggregate();
+                    }
+                    return (snapshots == null
                                     ? catchUp(source, emptyAt(Revision.NONE))
-                                    : latest(source, cached))
+                                    : restore(source, snapshots))
                             .aggregate();
                 });
     }
@@ -111,15 +122,19 @@ public final class Aggregates<S> {
         return cache.exclusively(source, () -> run(source, decide));
     }
 
-    /// Forgets all states, so that the next commands read their streams from the beginning.
+    /// Forgets all states, so that the next commands read their streams again.
     public void clearCache() {
         cache.clear();
     }
 
     private CommandResult<S> run(Source.OneStream source, Function<S, List<EventData>> decide) {
-        KnownAggregate<S> cached = cache.get(source);
-        KnownAggregate<S> seen =
-                cached == null ? read(source, emptyAt(Revision.NONE), false) : cached;
+        KnownAggregate<S> seen = cache.get(source);
+        if (seen == null) {
+            seen =
+                    snapshots == null
+                            ? read(source, emptyAt(Revision.NONE), false)
+                            : restore(source, snapshots);
+        }
         boolean isLatest = false;
         for (int attempt = 1; ; ) {
             List<EventData> events = List.of();
@@ -154,7 +169,8 @@ public final class Aggregates<S> {
                         // A trim has deleted events of the state.
                         seen = latest(source, seen);
                     } else {
-                        seen = afterConflict(source, seen, e, attempt++);
+                        retries.after(e, attempt++);
+                        seen = catchUp(source, seen);
                     }
                 }
             }
@@ -171,24 +187,27 @@ public final class Aggregates<S> {
         return new KnownAggregate<>(empty, revision);
     }
 
-    private KnownAggregate<S> afterConflict(
-            Source.OneStream source,
-            KnownAggregate<S> seen,
-            VersionConflictException conflict,
-            int attempt) {
-        if (attempt == attemptsMax) {
-            throw conflict;
+    /// {@return the latest state, starting from the stream's snapshot if that is still valid}
+    private KnownAggregate<S> restore(Source.OneStream source, AggregateSnapshots<S> stored) {
+        CompletableFuture<GetBoundsResponse> asked = client.bounds(source);
+        KnownAggregate<S> known = stored.find(source).orElseGet(() -> emptyAt(Revision.NONE));
+        GetBoundsResponse bounds = RidgelineClient.await(asked);
+        // The snapshot can be newer than the bounds, which were asked for at the same time.
+        KnownAggregate<S> latest =
+                known.version() < bounds.getNextVersion()
+                        ? at(bounds, source, known)
+                        : latest(source, known);
+        cache.put(source, latest);
+        return latest;
+    }
+
+    /// Keeps a state that has followed from another one.
+    private void remember(
+            Source.OneStream source, KnownAggregate<S> before, KnownAggregate<S> after) {
+        cache.put(source, after);
+        if (snapshots != null) {
+            snapshots.storeIfDue(source, before.version(), after);
         }
-        if (attempt > 1) {
-            // The first conflict shows an outdated state; further ones show competing writers.
-            long micros = Math.min(PAUSE_MICROS_MAX, 500L << Math.min(attempt, 20));
-            try {
-                TimeUnit.MICROSECONDS.sleep(ThreadLocalRandom.current().nextLong(micros));
-            } catch (InterruptedException e) {
-                throw AggregateCache.interrupted();
-            }
-        }
-        return catchUp(source, seen);
     }
 
     private CommandResult<S> append(
@@ -198,9 +217,7 @@ public final class Aggregates<S> {
                         .partitionKey(source.partitionKey())
                         .expect(Expect.version(seen.version()))
                         .expectRevision(seen.revision());
-        Instant now = Instant.now();
-        events.forEach(event ->
-                append.event(event.createdMicros() == null ? event.withCreated(now) : event));
+        AppendedEvents.addTimed(events, append);
         AppendResult result = append.send();
         if (result.isDuplicate() && result.lastVersion() - events.size() != seen.version()) {
             // An earlier call has appended these ids, at other versions.
@@ -216,7 +233,7 @@ public final class Aggregates<S> {
         // The times of a duplicate are those of the attempt that took effect, which may be of
         // another call.
         if (!result.isDuplicate()) {
-            cache.put(source, new KnownAggregate<>(changed, seen.revision()));
+            remember(source, seen, new KnownAggregate<>(changed, seen.revision()));
         }
         return new CommandResult<>(changed, recorded, Optional.of(result));
     }
@@ -231,7 +248,12 @@ public final class Aggregates<S> {
     /// {@return the state after all acknowledged events} Takes one round trip if that is the known
     /// state.
     private KnownAggregate<S> latest(Source.OneStream source, KnownAggregate<S> known) {
-        GetBoundsResponse bounds = client.bounds(source);
+        return at(RidgelineClient.await(client.bounds(source)), source, known);
+    }
+
+    /// {@return the state after at least the events within some bounds}
+    private KnownAggregate<S> at(
+            GetBoundsResponse bounds, Source.OneStream source, KnownAggregate<S> known) {
         long lastVersion = bounds.getNextVersion() - 1;
         Revision revision = known.revision().updated(bounds);
         // A stream is shorter than its state only after a restore or a last-resort repair.
@@ -265,7 +287,7 @@ public final class Aggregates<S> {
                         : known.revision();
         KnownAggregate<S> read =
                 new KnownAggregate<>(new Aggregate<>(state, history.lastVersion()), revision);
-        cache.put(source, read);
+        remember(source, known, read);
         return read;
     }
 
@@ -277,7 +299,10 @@ public final class Aggregates<S> {
         private final S initial;
         private final BiFunction<S, RecordedEvent, S> evolve;
         private int cacheSize = 10_000;
-        private int attemptsMax = 20;
+        private ConflictRetries retries = ConflictRetries.DEFAULT;
+        private String snapshotFormat = "";
+        private @Nullable SnapshotCodec<S> snapshotCodec;
+        private int snapshotEvents = 100;
         private boolean allowsTrimmed;
         private boolean refusesPlaceholders;
 
@@ -303,10 +328,7 @@ public final class Aggregates<S> {
         ///
         /// @param count at least 1. An outdated state in the cache takes one attempt
         public Builder<S> attemptsMax(int count) {
-            if (count < 1) {
-                throw new IllegalArgumentException("attempts " + count + " is below 1");
-            }
-            attemptsMax = count;
+            retries = new ConflictRetries(count);
             return this;
         }
 
@@ -321,6 +343,36 @@ public final class Aggregates<S> {
         /// Otherwise, states are built without such events.
         public Builder<S> refusePlaceholders() {
             refusesPlaceholders = true;
+            return this;
+        }
+
+        /// Stores the state of long streams in the cluster from time to time, so that a load reads
+        /// only the events since then. Snapshots are a cache, and never replace trimmed events: one
+        /// is not used after an erasure, a trim or a skip in its stream, or if it cannot be
+        /// decoded. An erasure of any event of the stream erases them.
+        ///
+        /// They are stored in the background. A failure is logged, and fails no command.
+        ///
+        /// @param format names the encoding and its version, such as `cart-2`. Change it whenever
+        ///   the state or the way to build it changes: snapshots of other formats are not used
+        /// @param codec must return a state that equals the original, or nothing is stored
+        public Builder<S> snapshots(String format, SnapshotCodec<S> codec) {
+            if (format.isBlank()) {
+                throw new IllegalArgumentException("the format of snapshots needs a name");
+            }
+            snapshotFormat = format;
+            snapshotCodec = codec;
+            return this;
+        }
+
+        /// Sets the number of events from one of the [#snapshots] to the next. The default is 100.
+        ///
+        /// @param events at least 1
+        public Builder<S> snapshotEvery(int events) {
+            if (events < 1) {
+                throw new IllegalArgumentException("snapshotEvery " + events + " is below 1");
+            }
+            snapshotEvents = events;
             return this;
         }
 

@@ -150,7 +150,11 @@ public final class Append {
     ///
     /// @param event the event
     public Append event(EventData event) {
-        events.add(event);
+        EventData added = client.correlates() ? Correlation.addTo(event) : event;
+        if (traceparent.isEmpty()) {
+            traceparent = added.traceparent();
+        }
+        events.add(added);
         streamOfEvent.add(streamBytes);
         severalStreams |= !stream.equals(firstStream);
         return this;
@@ -201,6 +205,7 @@ public final class Append {
         try {
             client.appends().put(sent);
         } catch (FailureException e) {
+            sent.onFailed(e.failure());
             throw RidgelineException.of(e.failure());
         }
         return RidgelineException.await(sent, INTERRUPTED);
@@ -242,6 +247,11 @@ public final class Append {
         return client;
     }
 
+    /// Tells the client's observers the result.
+    void report(long sentNanos, @Nullable ErrorCode failure) {
+        client.observers().onAppend(events.size(), System.nanoTime() - sentNanos, failure);
+    }
+
     int slot() {
         return Slots.slotOf(partitionKey == null ? firstStreamBytes : Utf8.encode(partitionKey));
     }
@@ -253,7 +263,7 @@ public final class Append {
     /// {@return whether a conflict on the stream can never go away, so that no copy of this
     /// transaction that is still on its way can take effect}
     boolean isLastingConflict(String conflicting, long currentVersion) {
-        if (erasureNotices >= 0 && conflicting.equals(ReservedNames.NOTICE_PREFIX + firstStream)) {
+        if (erasureNotices >= 0 && conflicting.startsWith(ReservedNames.NOTICE_PREFIX)) {
             return currentVersion >= erasureNotices;
         }
         Expect expect = conditions.getOrDefault(conflicting, Expect.any());

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// A transaction over several partition keys: either all of its parts take effect, or none, and all
 /// their conditions hold at one moment.
@@ -75,6 +76,7 @@ public final class AppendAcross {
     /// @return completes on the client's own thread, so dependent actions must not block; fails
     ///   with a [RidgelineException]
     public CompletableFuture<Result> sendAsync() {
+        long sentNanos = System.nanoTime();
         return feeds.unaryCalls()
                 .command(
                         EventStoreGrpc.getAppendAcrossMethod(),
@@ -85,12 +87,19 @@ public final class AppendAcross {
                                 parts.isEmpty() ? "" : parts.get(0).partitionKey()))
                 .handle((response, failed) -> {
                     if (failed == null) {
+                        report(sentNanos, null);
                         return result(response);
                     }
                     RidgelineException reason = RidgelineException.translate(failed);
+                    report(sentNanos, reason.code());
                     feeds.session().noteConflict(reason.failure());
                     throw reason;
                 });
+    }
+
+    private void report(long sentNanos, @Nullable ErrorCode failure) {
+        int events = request.getPartsList().stream().mapToInt(AppendRequest::getEventsCount).sum();
+        feeds.options().observers().onAppend(events, System.nanoTime() - sentNanos, failure);
     }
 
     /// A cause of one part is a cause of all.

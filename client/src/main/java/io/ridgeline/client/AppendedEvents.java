@@ -3,6 +3,7 @@ package io.ridgeline.client;
 import com.google.protobuf.UnsafeByteOperations;
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.client.internal.OrdinalLayout;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -13,6 +14,13 @@ final class AppendedEvents {
     private static final String JSON = "application/json";
 
     private AppendedEvents() {}
+
+    /// Adds events to an append, with the time of this machine for those that have none.
+    static void addTimed(List<EventData> events, Append append) {
+        Instant now = Instant.now();
+        events.forEach(event ->
+                append.event(event.createdMicros() == null ? event.withCreated(now) : event));
+    }
 
     /// @param events all events of the append, each with its time
     static List<RecordedEvent> of(

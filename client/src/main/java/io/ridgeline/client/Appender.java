@@ -167,7 +167,7 @@ public final class Appender implements AutoCloseable {
                     }
 
                     @Override
-                    protected void onFailed(Failure failure) {
+                    void onFailure(Failure failure) {
                         recover(chained, append, rest, failure);
                     }
                 });

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/// Looks up where sources end, and where a time lies in them. All methods block.
+/// Looks up where sources end, and where a time lies in them. All methods but [#ask] block.
 final class Bounds {
     private final RidgelineClient client;
     private final FeedFactory feeds;
@@ -102,7 +102,7 @@ final class Bounds {
                 .map(event -> position(event.partition(), event.history(), event.sequence() - 1));
     }
 
-    private CompletableFuture<GetBoundsResponse> ask(Source source) {
+    CompletableFuture<GetBoundsResponse> ask(Source source) {
         GetBoundsRequest.Builder request = GetBoundsRequest.newBuilder();
         if (source instanceof Source.OneStream one) {
             request.setStream(one.stream())

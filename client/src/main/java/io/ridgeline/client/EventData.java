@@ -27,6 +27,9 @@ public final class EventData {
     private final @Nullable Long createdMicros;
     private final int schemaId;
 
+    /// The trace of which the append of this event is a part; empty for none.
+    private final String traceparent;
+
     private EventData(
             UUID id,
             String type,
@@ -35,7 +38,8 @@ public final class EventData {
             byte[] metadata,
             List<Tag> tags,
             @Nullable Long createdMicros,
-            int schemaId) {
+            int schemaId,
+            String traceparent) {
         this.id = id;
         this.type = type;
         this.typeBytes = Utf8.encode(type);
@@ -46,6 +50,7 @@ public final class EventData {
         this.tags = tags;
         this.createdMicros = createdMicros;
         this.schemaId = schemaId;
+        this.traceparent = traceparent;
     }
 
     /// {@return an event with JSON as its data}
@@ -54,7 +59,7 @@ public final class EventData {
     /// @param json the data, which is not checked
     public static EventData json(String type, String json) {
         return new EventData(
-                EventIds.next(), type, "", Utf8.encode(json), NONE, List.of(), null, 0);
+                EventIds.next(), type, "", Utf8.encode(json), NONE, List.of(), null, 0, "");
     }
 
     /// {@return an event with data that is not JSON}
@@ -64,7 +69,7 @@ public final class EventData {
     /// @param data copied
     public static EventData of(String type, String contentType, byte[] data) {
         return new EventData(
-                EventIds.next(), type, contentType, data.clone(), NONE, List.of(), null, 0);
+                EventIds.next(), type, contentType, data.clone(), NONE, List.of(), null, 0, "");
     }
 
     /// {@return a copy with another id, which must be unique within the partition key}
@@ -72,7 +77,15 @@ public final class EventData {
     /// @param newId preferably a UUID of version 7, see [EventIds]
     public EventData withId(UUID newId) {
         return new EventData(
-                newId, type, contentType, data, metadata, tags, createdMicros, schemaId);
+                newId,
+                type,
+                contentType,
+                data,
+                metadata,
+                tags,
+                createdMicros,
+                schemaId,
+                traceparent);
     }
 
     /// {@return a copy with metadata}
@@ -87,7 +100,15 @@ public final class EventData {
     /// @param bytes copied
     public EventData withMetadata(byte[] bytes) {
         return new EventData(
-                id, type, contentType, data, bytes.clone(), tags, createdMicros, schemaId);
+                id,
+                type,
+                contentType,
+                data,
+                bytes.clone(),
+                tags,
+                createdMicros,
+                schemaId,
+                traceparent);
     }
 
     /// {@return a copy with one more tag} An event can have several tags with the same key. Adding
@@ -99,7 +120,15 @@ public final class EventData {
         TreeSet<Tag> more = new TreeSet<>(tags);
         more.add(new Tag(key, value));
         return new EventData(
-                id, type, contentType, data, metadata, List.copyOf(more), createdMicros, schemaId);
+                id,
+                type,
+                contentType,
+                data,
+                metadata,
+                List.copyOf(more),
+                createdMicros,
+                schemaId,
+                traceparent);
     }
 
     /// {@return a copy with the time at which the event happened} Without it, the server uses the
@@ -111,14 +140,25 @@ public final class EventData {
                 Math.addExact(
                         Math.multiplyExact(created.getEpochSecond(), 1_000_000L),
                         created.getNano() / 1_000L);
-        return new EventData(id, type, contentType, data, metadata, tags, micros, schemaId);
+        return new EventData(
+                id, type, contentType, data, metadata, tags, micros, schemaId, traceparent);
     }
 
     /// {@return a copy that names the schema of the data}
     ///
     /// @param schema its id in a registry, as an unsigned number; 0 for none
     public EventData withSchemaId(int schema) {
-        return new EventData(id, type, contentType, data, metadata, tags, createdMicros, schema);
+        return new EventData(
+                id, type, contentType, data, metadata, tags, createdMicros, schema, traceparent);
+    }
+
+    EventData inTrace(String parent) {
+        return new EventData(
+                id, type, contentType, data, metadata, tags, createdMicros, schemaId, parent);
+    }
+
+    String traceparent() {
+        return traceparent;
     }
 
     /// {@return the id}

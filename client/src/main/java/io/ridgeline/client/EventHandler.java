@@ -10,13 +10,21 @@ public interface EventHandler {
     /// @param event the next one, in the order of the source
     void onEvent(RecordedEvent event);
 
-    /// Handles events that arrived together. By default, passes them to [#onEvent] one by one. The
-    /// subscription's position moves when this method returns.
+    /// Handles events that arrived together. By default, passes them to [#onEvent] one by one, each
+    /// as the [cause][Correlation] of the handler's appends. The subscription's position moves when
+    /// this method returns.
     ///
     /// @param events at least one
     default void onEvents(List<RecordedEvent> events) {
-        for (RecordedEvent event : events) {
-            onEvent(event);
+        CurrentCause cause = CurrentCause.ofThread();
+        RecordedEvent outer = cause.event;
+        try {
+            for (RecordedEvent event : events) {
+                cause.event = event;
+                onEvent(event);
+            }
+        } finally {
+            cause.event = outer;
         }
     }
 

@@ -23,13 +23,18 @@ import org.jspecify.annotations.Nullable;
 public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseable {
     private final Feed feed;
     private final Cursor cursor;
+    private final ClientObserver observer;
+    private final long beganNanos = System.nanoTime();
+    private boolean isReported;
+    private long returned;
     private long remaining;
     private byte @Nullable [] message;
     private @Nullable ProtoReader reader;
     private @Nullable RecordedEvent next;
     private boolean ended;
 
-    EventIterator(Feed feed, Cursor cursor, long limit) {
+    EventIterator(Feed feed, Cursor cursor, long limit, ClientObserver observer) {
+        this.observer = observer;
         this.feed = feed;
         this.cursor = cursor;
         this.remaining = limit;
@@ -48,9 +53,13 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
             try {
                 next = advance();
             } catch (MalformedProtoException | InvalidProtocolBufferException e) {
+                RidgelineException failure =
+                        RidgelineException.malformed(e, Outcome.NOTHING_HAPPENED);
+                report(failure.code());
                 close();
-                throw RidgelineException.malformed(e, Outcome.NOTHING_HAPPENED);
+                throw failure;
             } catch (FailureException e) {
+                report(e.failure().code());
                 throw RidgelineException.of(e.failure());
             }
             if (next == null) {
@@ -71,7 +80,15 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
             throw new NoSuchElementException();
         }
         next = null;
+        returned++;
         return event;
+    }
+
+    private void report(@Nullable ErrorCode failure) {
+        if (!isReported) {
+            isReported = true;
+            observer.onRead(returned, System.nanoTime() - beganNanos, failure);
+        }
     }
 
     private @Nullable RecordedEvent advance() throws InvalidProtocolBufferException {
@@ -182,5 +199,6 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
     public void close() {
         ended = true;
         feed.close();
+        report(null);
     }
 }

@@ -83,7 +83,17 @@ final class GroupBatches {
 
     /// @param sizeMax 0 for the default
     static GroupBatches ofEvents(GroupHandler.WithDelivery handler, int sizeMax) {
-        return new GroupBatches(handler, null, sizeMax == 0 ? EVENTS_MAX : sizeMax);
+        GroupHandler.WithDelivery asCause =
+                (event, delivery) -> {
+                    CurrentCause cause = CurrentCause.ofThread();
+                    cause.event = event;
+                    try {
+                        handler.onEvent(event, delivery);
+                    } finally {
+                        cause.event = null;
+                    }
+                };
+        return new GroupBatches(asCause, null, sizeMax == 0 ? EVENTS_MAX : sizeMax);
     }
 
     /// @param sizeMax 0 for the default

@@ -215,7 +215,15 @@ public final class GroupMember implements AutoCloseable {
                     .noteRead(
                             event.partition(), event.history(), event.sequence(), event.ordinal());
         }
+        long beganNanos = System.nanoTime();
         GroupBatches.Result result = batches.handle(batch, () -> goesOn(call));
+        feeds.options()
+                .observers()
+                .onGroupBatch(
+                        group,
+                        batch.events().subList(0, result.handled()),
+                        System.nanoTime() - beganNanos,
+                        result.failure() != null);
         ConsumeRequest.Builder answer = ConsumeRequest.newBuilder();
         ConsumeRequest.Ack.Builder ack =
                 answer.getAckBuilder()

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /// The events of a partition key, which have one order: the scope of a decision by query.
 /// Thread-safe. Its methods block, and throw [RidgelineException].
@@ -20,11 +21,13 @@ import java.util.Optional;
 public final class PartitionKey {
     private final RidgelineClient client;
     private final FeedFactory feeds;
+    private final String key;
     private final Source source;
 
     PartitionKey(RidgelineClient client, FeedFactory feeds, String key) {
         this.client = client;
         this.feeds = feeds;
+        this.key = key;
         this.source = Source.key(key);
     }
 
@@ -42,6 +45,17 @@ public final class PartitionKey {
             found.forEachRemaining(events::add);
             return new QueryResult(events, found.position());
         }
+    }
+
+    /// {@return the loop that reads the matches of a query, decides, and appends unless there are
+    /// new ones} Does not block.
+    ///
+    /// @param <S> the type of the state, which must be immutable
+    /// @param initial the state without events
+    /// @param evolve returns the state after an event; it is not called for placeholders and the
+    ///   metadata of streams
+    public <S> Decisions<S> decisions(S initial, BiFunction<S, RecordedEvent, S> evolve) {
+        return new Decisions<>(client, key, initial, evolve, ConflictRetries.DEFAULT);
     }
 
     /// {@return the first event, in the order of the key, that happened at or after a time} See

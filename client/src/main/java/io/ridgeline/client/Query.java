@@ -1,6 +1,7 @@
 package io.ridgeline.client;
 
 import io.ridgeline.client.internal.Utf8;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -76,6 +77,14 @@ public record Query(List<Item> items) {
     /// {@return a query for the events that match this query or another one}
     public Query or(Query other) {
         return new Query(Stream.concat(items.stream(), other.items.stream()).toList());
+    }
+
+    /// {@return whether an event with a type and some tags matches}
+    public boolean matches(String type, Collection<Tag> tags) {
+        return items.stream()
+                .anyMatch(item ->
+                        (item.types.isEmpty() || item.types.contains(type))
+                                && tags.containsAll(item.tags));
     }
 
     private Query withEachItem(UnaryOperator<Item> change) {

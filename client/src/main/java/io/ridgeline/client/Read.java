@@ -273,7 +273,7 @@ public final class Read {
                             }
                         },
                         false);
-        self[0] = new EventIterator(feed, cursor, limit);
+        self[0] = new EventIterator(feed, cursor, limit, feeds.options().observers());
         return self[0];
     }
 

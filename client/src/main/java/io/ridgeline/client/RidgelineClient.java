@@ -31,6 +31,7 @@ import io.ridgeline.client.internal.MemberCalls;
 import io.ridgeline.client.internal.Node;
 import io.ridgeline.client.internal.NodeSelector;
 import io.ridgeline.client.internal.Nodes;
+import io.ridgeline.client.internal.Observers;
 import io.ridgeline.client.internal.OpenCalls;
 import io.ridgeline.client.internal.ServerAddress;
 import io.ridgeline.client.internal.SessionPosition;
@@ -273,8 +274,8 @@ public final class RidgelineClient implements AutoCloseable {
         return new StreamHistory(this, (Source.OneStream) Source.stream(stream, partitionKey));
     }
 
-    GetBoundsResponse bounds(Source source) {
-        return new Bounds(this, feeds).of(source);
+    CompletableFuture<GetBoundsResponse> bounds(Source source) {
+        return new Bounds(this, feeds).ask(source);
     }
 
     /// {@return whether a stream has a [tombstone][Trim#tombstone] that was acknowledged before}
@@ -462,6 +463,25 @@ public final class RidgelineClient implements AutoCloseable {
         return operations;
     }
 
+    /// Reports the appends, reads and handlers of this client to an observer, from now on.
+    /// `io.ridgeline.client.micrometer.ClientMetrics` has one for Micrometer.
+    public void observe(ClientObserver observer) {
+        options.observers().add(observer);
+    }
+
+    /// {@return the number of appends that are queued or unanswered}
+    public int appendsInFlight() {
+        return appends.count();
+    }
+
+    ClientObserver observers() {
+        return options.observers();
+    }
+
+    boolean correlates() {
+        return options.correlates();
+    }
+
     static <T> T await(CompletableFuture<T> result) {
         return RidgelineException.await(result, INTERRUPTED);
     }
@@ -513,6 +533,7 @@ public final class RidgelineClient implements AutoCloseable {
         private int inFlightCountMax = 65_536;
         private Duration rebalancing = Duration.ofSeconds(5);
         private String userAgent = "ridgeline-java";
+        private boolean correlates;
         private boolean tls;
         private @Nullable Path authority;
         private List<X509Certificate> trusted = List.of();
@@ -639,6 +660,13 @@ public final class RidgelineClient implements AutoCloseable {
             return this;
         }
 
+        /// Adds [the cause and the trace context][Correlation] to the metadata of every event, when
+        /// it is added to an [Append]. Without this, only typed events get them.
+        public Builder correlate() {
+            correlates = true;
+            return this;
+        }
+
         /// Sets the name of the program in the server's logs.
         ///
         /// @param name the name
@@ -665,8 +693,9 @@ public final class RidgelineClient implements AutoCloseable {
                             inFlightCountMax,
                             rebalancing,
                             userAgent,
-                            ConnectionSecurity.of(
-                                    tls, authority, trusted, certificate, key, token)));
+                            ConnectionSecurity.of(tls, authority, trusted, certificate, key, token),
+                            correlates,
+                            new Observers()));
         }
     }
 }

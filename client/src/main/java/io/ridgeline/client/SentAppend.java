@@ -8,6 +8,7 @@ import java.time.Duration;
 /// An [Append] on its way. Completes with the result or the exception for the user.
 class SentAppend extends PendingAppend {
     private final Append append;
+    private final long sentNanos = System.nanoTime();
 
     SentAppend(Append append, EncodedAppend encoded, Duration defaultTimeout) {
         super(
@@ -19,6 +20,7 @@ class SentAppend extends PendingAppend {
 
     @Override
     protected final void onAppended(byte[] message, int offset, int length) {
+        append.report(sentNanos, null);
         onResult(new AppendResult(append, message, offset, length));
     }
 
@@ -27,7 +29,12 @@ class SentAppend extends PendingAppend {
     }
 
     @Override
-    protected void onFailed(Failure failure) {
+    protected final void onFailed(Failure failure) {
+        append.report(sentNanos, failure.code());
+        onFailure(failure);
+    }
+
+    void onFailure(Failure failure) {
         completeExceptionally(RidgelineException.of(failure));
     }
 

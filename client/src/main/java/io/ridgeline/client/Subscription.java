@@ -30,6 +30,10 @@ public final class Subscription implements AutoCloseable {
     private final Feed feed;
     private final Cursor cursor;
     private final EventHandler handler;
+
+    /// Passes events to the handler.
+    private final Consumer<List<RecordedEvent>> onBatch;
+
     private final Consumer<Position> onHandled;
     private final IntConsumer onChild;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -74,6 +78,7 @@ public final class Subscription implements AutoCloseable {
             long limit,
             Duration timeout,
             EventHandler handler,
+            Consumer<List<RecordedEvent>> onBatch,
             Consumer<Position> onHandled,
             IntConsumer onChild) {
         this.onChild = onChild;
@@ -81,6 +86,7 @@ public final class Subscription implements AutoCloseable {
         this.feed = feed;
         this.cursor = cursor;
         this.handler = handler;
+        this.onBatch = onBatch;
         this.stalls = new StallReports(feed, handler);
         this.timeout = timeout;
         this.remaining = limit;
@@ -242,7 +248,7 @@ public final class Subscription implements AutoCloseable {
             isUndelivered = true;
             return false;
         }
-        handler.onEvents(events);
+        onBatch.accept(events);
         return true;
     }
 

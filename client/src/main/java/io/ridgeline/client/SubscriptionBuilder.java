@@ -15,12 +15,14 @@ import io.ridgeline.client.internal.OrderedPlace;
 import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.Utf8;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Builds a subscription. By default, it starts at the oldest event and delivers all events.
@@ -266,6 +268,7 @@ public final class SubscriptionBuilder {
                         limit,
                         feeds.options().timeout(),
                         handler,
+                        observed(handler, name),
                         handled::set,
                         feeds.refresher()::notePartition);
         try {
@@ -276,6 +279,25 @@ public final class SubscriptionBuilder {
             throw e;
         }
         return subscription;
+    }
+
+    private Consumer<List<RecordedEvent>> observed(EventHandler handler, String subscriber) {
+        return events -> {
+            long beganNanos = System.nanoTime();
+            boolean hasFailed = true;
+            try {
+                handler.onEvents(events);
+                hasFailed = false;
+            } finally {
+                feeds.options()
+                        .observers()
+                        .onSubscriptionBatch(
+                                subscriber,
+                                hasFailed ? List.of() : events,
+                                System.nanoTime() - beganNanos,
+                                hasFailed);
+            }
+        };
     }
 
     private boolean hasOrderStart() {

@@ -38,13 +38,18 @@ public final class Upcasters {
         return new Builder();
     }
 
+    /// {@return the target schema of a type; 0 if it has none}
+    public int targetOf(String type) {
+        return targets.getOrDefault(type, 0);
+    }
+
     /// {@return the event with the data and the id of its target schema} All else is unchanged,
     /// including the content type.
     ///
     /// @throws UpcastException if a step is missing or fails
     public RecordedEvent upcast(RecordedEvent event) {
         String type = event.type();
-        int target = targets.getOrDefault(type, 0);
+        int target = targetOf(type);
         int stored = event.schemaId() == 0 ? 1 : event.schemaId();
         if (Integer.compareUnsigned(stored, target) >= 0) {
             return event;

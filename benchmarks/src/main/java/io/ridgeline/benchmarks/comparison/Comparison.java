@@ -48,6 +48,7 @@ public final class Comparison implements Callable<Integer> {
                     Map.entry("--writes", List.of("--seconds", "--warm-up", "--previous")),
                     Map.entry("--order", List.of("--seconds", "--previous")),
                     Map.entry("--groups", List.of("--seconds")),
+                    Map.entry("--snapshots", List.of("--seconds")),
                     Map.entry("--http", List.of("--seconds", "--warm-up")),
                     Map.entry("--searches", List.of("--in-postgres")),
                     Map.entry("--retention", List.of("--in-postgres")),
@@ -195,6 +196,11 @@ public final class Comparison implements Callable<Integer> {
     boolean onlyHttp;
 
     @Option(
+            names = "--snapshots",
+            description = "Only measure loads of aggregates from snapshots. Prints a table.")
+    boolean onlySnapshots;
+
+    @Option(
             names = "--previous",
             paramLabel = "CHECKOUT",
             description =
@@ -297,6 +303,10 @@ public final class Comparison implements Callable<Integer> {
         if (onlyHttp) {
             inNewFolder((_, folder) ->
                     System.out.print(HttpTable.measure(root, folder, seconds, warmUpSeconds)));
+        }
+        if (onlySnapshots) {
+            inNewFolder(
+                    (_, folder) -> System.out.print(SnapshotsTable.measure(root, folder, seconds)));
         }
         if (onlyOrder) {
             inNewFolder((_, folder) ->

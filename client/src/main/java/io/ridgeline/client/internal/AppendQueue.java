@@ -61,6 +61,11 @@ public final class AppendQueue {
         }
     }
 
+    /// {@return the number of appends in flight}
+    public int count() {
+        return limit.count();
+    }
+
     private Failure overloaded() {
         return Failure.of(
                 ErrorCode.OVERLOADED,

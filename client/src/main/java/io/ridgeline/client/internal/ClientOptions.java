@@ -14,6 +14,8 @@ import java.util.function.BooleanSupplier;
 ///   load
 /// @param userAgent names the program to the server
 /// @param security how connections are encrypted, and how the client logs in
+/// @param correlates whether all events get their cause and their trace context
+/// @param observers get the measurements
 public record ClientOptions(
         Duration timeout,
         Duration readTimeout,
@@ -22,7 +24,9 @@ public record ClientOptions(
         int inFlightCountMax,
         Duration rebalancing,
         String userAgent,
-        ConnectionSecurity security) {
+        ConnectionSecurity security,
+        boolean correlates,
+        Observers observers) {
 
     public boolean failFast() {
         return failsFast.getAsBoolean();

@@ -81,9 +81,12 @@ public final class Slots {
         return Long.rotateLeft(accumulator + input * PRIME_2, 31) * PRIME_1;
     }
 
-    /// {@return the default partition key of the metadata of a stream, which is that stream; null
-    /// for other names}
+    /// {@return the default partition key of the metadata or the snapshots of a stream, which is
+    /// that stream; null for other names}
     public static @Nullable String keyOfMetadata(String stream) {
+        if (stream.startsWith(ReservedNames.SNAPSHOT_PREFIX)) {
+            return stream.substring(ReservedNames.SNAPSHOT_PREFIX.length());
+        }
         return stream.startsWith(ReservedNames.METADATA_PREFIX)
                 ? stream.substring(ReservedNames.METADATA_PREFIX.length())
                 : null;

@@ -16,6 +16,7 @@ import io.ridgeline.client.Query;
 import io.ridgeline.client.Read;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.SnapshotCodec;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamPage;
 import io.ridgeline.client.Tag;
@@ -274,6 +275,28 @@ class StoredDataIT {
                 .toList();
     }
 
+    private static boolean storesSnapshots(RidgelineClient client) {
+        SnapshotCodec<Integer> codec =
+                new SnapshotCodec<>() {
+                    @Override
+                    public byte[] encode(Integer state) {
+                        return new byte[] {state.byteValue()};
+                    }
+
+                    @Override
+                    public Integer decode(byte[] bytes) {
+                        return (int) bytes[0];
+                    }
+                };
+        client.aggregates(0, (count, _) -> count + 1)
+                .snapshots("count", codec)
+                .snapshotEvery(1)
+                .build()
+                .execute("counted", _ -> List.of(EventData.json("Counted", "{}")));
+        await().atMost(PATIENCE).until(() -> client.appendsInFlight() == 0);
+        return !read(client, Source.stream("$snapshot/counted")).isEmpty();
+    }
+
     /// Appends before and after finishing the upgrade, and then compares the replicas.
     private static void checkWrites(RidgelineClient client) {
         RecordedEvent old = read(client, Source.stream("account-1")).getFirst();
@@ -285,8 +308,10 @@ class StoredDataIT {
         assertThat(client.append("account-1").event(again).send().isDuplicate()).isTrue();
 
         appendToEachStream(client);
+        assertThat(storesSnapshots(client)).as("while older nodes could not erase them").isFalse();
         assertThat(client.operations().finishUpgrade()).isEmpty();
         await().atMost(PATIENCE).until(() -> client.operations().upgradeStatus().isFinished());
+        assertThat(storesSnapshots(client)).isTrue();
         appendToEachStream(client);
         client.trim("account-1").keepLast(2).send();
         assertThat(read(client, Source.stream("account-1")))

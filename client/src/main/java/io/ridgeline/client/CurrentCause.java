@@ -1,0 +1,18 @@
+package io.ridgeline.client;
+
+import org.jspecify.annotations.Nullable;
+
+/// The event that a thread is handling. A loop over events looks it up once, and then only sets the
+/// field.
+final class CurrentCause {
+    private static final ThreadLocal<CurrentCause> OF_THREAD =
+            ThreadLocal.withInitial(CurrentCause::new);
+
+    @Nullable RecordedEvent event;
+
+    private CurrentCause() {}
+
+    static CurrentCause ofThread() {
+        return OF_THREAD.get();
+    }
+}

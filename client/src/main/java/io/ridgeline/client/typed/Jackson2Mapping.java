@@ -1,0 +1,88 @@
+package io.ridgeline.client.typed;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.jsontype.PolymorphicTypeValidator;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/// JSON through Jackson 2.
+///
+/// It never loads a class whose name is in the JSON, whatever the mapper allows: default typing is
+/// off, and `@JsonTypeInfo` with class names and values of type `Class` are refused.
+public final class Jackson2Mapping implements JsonMapping {
+    private static final String NO_CLASSES = "no class is loaded by a name in an event";
+
+    private final ObjectMapper mapper;
+
+    /// Uses the modules on the class path, writes times as text, and ignores unknown properties.
+    public Jackson2Mapping() {
+        this(
+                new ObjectMapper()
+                        .findAndRegisterModules()
+                        .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                        .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS));
+    }
+
+    /// Uses the settings that a mapper has now.
+    ///
+    /// @param mapper is copied
+    public Jackson2Mapping(ObjectMapper mapper) {
+        this.mapper =
+                mapper.copy()
+                        .deactivateDefaultTyping()
+                        .setPolymorphicTypeValidator(new NoClassNames())
+                        .registerModule(
+                                new SimpleModule(Jackson2Mapping.class.getName())
+                                        .addDeserializer(Class.class, new NoClassValues<>())
+                                        .addDeserializer(JavaType.class, new NoClassValues<>())
+                                        .addKeyDeserializer(Class.class, new NoClassKeys()));
+    }
+
+    @Override
+    public byte[] write(Object value) {
+        try {
+            return mapper.writeValueAsBytes(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public <T> T read(byte[] json, Class<T> type) {
+        try {
+            return mapper.readValue(json, type);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+
+    private static final class NoClassNames extends PolymorphicTypeValidator.Base {
+        @Override
+        public Validity validateBaseType(MapperConfig<?> config, JavaType baseType) {
+            return Validity.DENIED;
+        }
+    }
+
+    private static final class NoClassValues<T> extends JsonDeserializer<T> {
+        @Override
+        public T deserialize(JsonParser parser, DeserializationContext context) {
+            throw new IllegalArgumentException(NO_CLASSES);
+        }
+    }
+
+    private static final class NoClassKeys extends KeyDeserializer {
+        @Override
+        public Object deserializeKey(String key, DeserializationContext context) {
+            throw new IllegalArgumentException(NO_CLASSES);
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.ridgeline.client.typed;
+
+import io.ridgeline.client.Aggregate;
+import io.ridgeline.client.Aggregates;
+import io.ridgeline.client.CommandResult;
+import io.ridgeline.client.SnapshotCodec;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// [Aggregates] whose events are records. It has the same cache, guarantees and exceptions, and
+/// also throws [EventMappingException]. Thread-safe; keep one for the whole application.
+///
+/// @param <S> the type of the state, which must be immutable
+/// @param <E> the sealed interface of the events
+public final class TypedAggregates<S, E> {
+    private final TypedEvents<E> events;
+    private final Aggregates<S> aggregates;
+    private final @Nullable String commandId;
+
+    private TypedAggregates(
+            TypedEvents<E> events, Aggregates<S> aggregates, @Nullable String commandId) {
+        this.events = events;
+        this.aggregates = aggregates;
+        this.commandId = commandId;
+    }
+
+    /// {@return the latest state of a stream whose partition key is its name}
+    public Aggregate<S> load(String stream) {
+        return aggregates.load(stream);
+    }
+
+    /// {@return the latest state of a stream}
+    ///
+    /// @param partitionKey the key that it is written with; empty for the stream
+    public Aggregate<S> load(String stream, String partitionKey) {
+        return aggregates.load(stream, partitionKey);
+    }
+
+    /// Runs a command on a stream whose partition key is its name, like [#execute(String, String,
+    /// Function)].
+    ///
+    /// @return the new state and events
+    public TypedResult<S, E> execute(
+            String stream, Function<S, ? extends List<? extends E>> decide) {
+        return execute(stream, "", decide);
+    }
+
+    /// Runs a command, like [Aggregates#execute(String, String, Function)].
+    ///
+    /// @param partitionKey the key that the stream is written with; empty for the stream
+    /// @param decide returns the events to append, possibly none, or throws an exception to refuse
+    ///   the command. It may be called several times, so it must have no side effects
+    /// @return the new state and events
+    public TypedResult<S, E> execute(
+            String stream, String partitionKey, Function<S, ? extends List<? extends E>> decide) {
+        CommandResult<S> result =
+                aggregates.execute(
+                        stream,
+                        partitionKey,
+                        state -> events.encodeAll(stream, commandId, decide.apply(state)));
+        return new TypedResult<>(
+                result.aggregate().state(), events.decodeAll(result.events()), result.append());
+    }
+
+    /// {@return a view whose events get ids that follow from that of a command} The command can
+    /// then be repeated after an [io.ridgeline.client.IndeterminateException] or a restart, and
+    /// takes effect once. A repeat that decides on other events fails with an
+    /// [io.ridgeline.client.EventIdConflictException].
+    ///
+    /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
+    public TypedAggregates<S, E> withCommandId(String id) {
+        return new TypedAggregates<>(events, aggregates, TypedEvents.requireCommandId(id));
+    }
+
+    /// Forgets all states, so that the next commands read their streams again.
+    public void clearCache() {
+        aggregates.clearCache();
+    }
+
+    /// Builds [TypedAggregates].
+    ///
+    /// @param <S> the type of the state
+    /// @param <E> the sealed interface of the events
+    public static final class Builder<S, E> {
+        private final TypedEvents<E> events;
+        private final JsonMapping json;
+        private final Aggregates.Builder<S> builder;
+
+        Builder(TypedEvents<E> events, JsonMapping json, Aggregates.Builder<S> builder) {
+            this.events = events;
+            this.json = json;
+            this.builder = builder;
+        }
+
+        /// Stores [snapshots][Aggregates.Builder#snapshots] of the state as JSON.
+        ///
+        /// @param state its class, whose simple name is a part of the format
+        /// @param formatVersion raise it whenever the state or the way to build it changes
+        public Builder<S, E> snapshots(Class<S> state, int formatVersion) {
+            builder.snapshots(
+                    state.getSimpleName() + "/" + formatVersion,
+                    new SnapshotCodec<>() {
+                        @Override
+                        public byte[] encode(S value) {
+                            return json.write(value);
+                        }
+
+                        @Override
+                        public S decode(byte[] bytes) {
+                            return json.read(bytes, state);
+                        }
+                    });
+            return this;
+        }
+
+        /// See [Aggregates.Builder#snapshotEvery].
+        public Builder<S, E> snapshotEvery(int count) {
+            builder.snapshotEvery(count);
+            return this;
+        }
+
+        /// See [Aggregates.Builder#cacheSize].
+        public Builder<S, E> cacheSize(int count) {
+            builder.cacheSize(count);
+            return this;
+        }
+
+        /// See [Aggregates.Builder#attemptsMax].
+        public Builder<S, E> attemptsMax(int count) {
+            builder.attemptsMax(count);
+            return this;
+        }
+
+        /// See [Aggregates.Builder#allowTrimmed].
+        public Builder<S, E> allowTrimmed() {
+            builder.allowTrimmed();
+            return this;
+        }
+
+        /// See [Aggregates.Builder#refusePlaceholders].
+        public Builder<S, E> refusePlaceholders() {
+            builder.refusePlaceholders();
+            return this;
+        }
+
+        /// {@return the aggregates, with an empty cache}
+        public TypedAggregates<S, E> build() {
+            return new TypedAggregates<>(events, builder.build(), null);
+        }
+    }
+}

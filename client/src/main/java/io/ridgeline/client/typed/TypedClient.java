@@ -1,0 +1,86 @@
+package io.ridgeline.client.typed;
+
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.internal.Libraries;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// A client whose events are records. Spring Boot and Quarkus provide one as a bean, with the
+/// application's mapper and its beans of [EventTypes]. Thread-safe.
+///
+/// ```java
+/// TypedAggregates<Cart, CartEvent> carts =
+///         TypedClient.of(client).events(CartEvent.class).aggregates(Cart.EMPTY, Cart::apply).build();
+/// carts.execute("cart-7", cart -> List.of(new ItemAdded("tea")));
+/// ```
+public final class TypedClient {
+    private static final boolean HAS_JACKSON_3 =
+            Libraries.has("tools.jackson.databind.json.JsonMapper");
+    private static final boolean HAS_JACKSON_2 =
+            Libraries.has("com.fasterxml.jackson.databind.ObjectMapper");
+
+    private final RidgelineClient client;
+    private final JsonMapping json;
+    private final Map<Class<?>, EventTypes<?>> known = new ConcurrentHashMap<>();
+
+    private TypedClient(RidgelineClient client, JsonMapping json) {
+        this.client = client;
+        this.json = json;
+    }
+
+    /// {@return a typed client with the [#defaultMapping]}
+    ///
+    /// @throws IllegalStateException without Jackson
+    public static TypedClient of(RidgelineClient client) {
+        return of(client, defaultMapping(), List.of());
+    }
+
+    /// {@return a typed client}
+    ///
+    /// @param declared the types that [#events(Class)] uses for their interfaces
+    /// @throws IllegalArgumentException if two of them have the same interface
+    public static TypedClient of(
+            RidgelineClient client,
+            JsonMapping json,
+            Collection<? extends EventTypes<?>> declared) {
+        TypedClient typed = new TypedClient(client, json);
+        for (EventTypes<?> types : declared) {
+            if (typed.known.put(types.root(), types) != null) {
+                throw new IllegalArgumentException(
+                        "there are two EventTypes of " + types.root().getName());
+            }
+        }
+        return typed;
+    }
+
+    /// {@return a new mapping with Jackson 3, or else with Jackson 2}
+    ///
+    /// @throws IllegalStateException if neither is on the class path
+    public static JsonMapping defaultMapping() {
+        if (HAS_JACKSON_3) {
+            return new Jackson3Mapping();
+        } else if (HAS_JACKSON_2) {
+            return new Jackson2Mapping();
+        }
+        throw new IllegalStateException(
+                "typed events need Jackson; add the dependency tools.jackson.core:jackson-databind, or com.fasterxml.jackson.core:jackson-databind");
+    }
+
+    /// {@return the events of a sealed interface, with the types that were declared for it, if any}
+    ///
+    /// @param <E> the sealed interface
+    /// @throws IllegalArgumentException if [EventTypes#of] refuses it
+    @SuppressWarnings("unchecked") // Each is stored under its own interface.
+    public <E> TypedEvents<E> events(Class<E> sealed) {
+        return events((EventTypes<E>) known.computeIfAbsent(sealed, EventTypes::of));
+    }
+
+    /// {@return the events of some types}
+    ///
+    /// @param <E> the sealed interface
+    public <E> TypedEvents<E> events(EventTypes<E> types) {
+        return new TypedEvents<>(client, json, types);
+    }
+}

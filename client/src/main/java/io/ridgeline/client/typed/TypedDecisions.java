@@ -1,0 +1,64 @@
+package io.ridgeline.client.typed;
+
+import io.ridgeline.client.DecisionResult;
+import io.ridgeline.client.Decisions;
+import io.ridgeline.client.Query;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// [Decisions] whose events are records, with [tags][EventTag] from their components. It has the
+/// same guarantees and exceptions, and also throws [EventMappingException]. Immutable and
+/// thread-safe.
+///
+/// @param <S> the type of the state, which must be immutable
+/// @param <E> the sealed interface of the events
+public final class TypedDecisions<S, E> {
+    private final TypedEvents<E> events;
+    private final Decisions<S> decisions;
+    private final @Nullable String commandId;
+
+    TypedDecisions(TypedEvents<E> events, Decisions<S> decisions, @Nullable String commandId) {
+        this.events = events;
+        this.decisions = decisions;
+        this.commandId = commandId;
+    }
+
+    /// {@return the state after all matches of a query that were appended before the call}
+    public S load(Query query) {
+        return decisions.load(query);
+    }
+
+    /// Runs a command, like [Decisions#execute].
+    ///
+    /// @param query selects all events that the decision depends on; see [EventTypes#query]
+    /// @param stream the stream of the new events
+    /// @param decide returns the events to append, possibly none, or throws an exception to refuse
+    ///   the command. It may be called several times, so it must have no side effects
+    /// @return the new state and events
+    public TypedResult<S, E> execute(
+            Query query, String stream, Function<S, ? extends List<? extends E>> decide) {
+        DecisionResult<S> result =
+                decisions.execute(
+                        query,
+                        stream,
+                        state -> events.encodeAll(stream, commandId, decide.apply(state)));
+        return new TypedResult<>(
+                result.state(), events.decodeAll(result.events()), result.append());
+    }
+
+    /// {@return a view whose events get ids that follow from that of a command} The command can
+    /// then be repeated after an [io.ridgeline.client.IndeterminateException] or a restart, and
+    /// takes effect once. A repeat that decides on other events fails with an
+    /// [io.ridgeline.client.EventIdConflictException].
+    ///
+    /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
+    public TypedDecisions<S, E> withCommandId(String id) {
+        return new TypedDecisions<>(events, decisions, TypedEvents.requireCommandId(id));
+    }
+
+    /// {@return a copy with another [limit of attempts][Decisions#withAttemptsMax]}
+    public TypedDecisions<S, E> withAttemptsMax(int count) {
+        return new TypedDecisions<>(events, decisions.withAttemptsMax(count), commandId);
+    }
+}

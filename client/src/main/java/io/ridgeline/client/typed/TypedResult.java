@@ -1,0 +1,27 @@
+package io.ridgeline.client.typed;
+
+import io.ridgeline.client.AppendResult;
+import io.ridgeline.client.Position;
+import java.util.List;
+import java.util.Optional;
+
+/// The result of a command with typed events.
+///
+/// @param <S> the type of the state
+/// @param <E> the sealed interface of the events
+/// @param state the state after the command
+/// @param events the events that the command has appended. There are none if it decided on none,
+///   and may be none if the append is a [duplicate][AppendResult#isDuplicate]
+/// @param append the result of the append; empty if the command decided on no events
+public record TypedResult<S, E>(S state, List<E> events, Optional<AppendResult> append) {
+    /// Copies the list.
+    public TypedResult {
+        events = List.copyOf(events);
+    }
+
+    /// {@return the position for [io.ridgeline.client.Group#await]} Without an append, it is
+    /// [Position#START], which waits for all earlier events.
+    public Position position() {
+        return append.map(AppendResult::position).orElse(Position.START);
+    }
+}

@@ -1,0 +1,6 @@
+/// Events as the records of a sealed interface, stored as JSON through Jackson. Start at
+/// [TypedClient].
+@NullMarked
+package io.ridgeline.client.typed;
+
+import org.jspecify.annotations.NullMarked;
