@@ -4,6 +4,7 @@ import io.ridgeline.adapter.GroupMembers;
 import io.ridgeline.adapter.GroupMethod;
 import io.ridgeline.adapter.group.ConsumerGroup;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.typed.TypedClient;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.LinkedHashMap;
@@ -78,7 +79,10 @@ final class GroupLifecycle implements SmartInitializingSingleton, SmartLifecycle
     public void start() {
         // An application without handlers may have several clients.
         if (!handlers.isEmpty()) {
-            members.start(beans.getBean(RidgelineClient.class), handlers);
+            members.start(
+                    beans.getBean(RidgelineClient.class),
+                    () -> beans.getBean(TypedClient.class),
+                    handlers);
         }
         isRunning = true;
     }

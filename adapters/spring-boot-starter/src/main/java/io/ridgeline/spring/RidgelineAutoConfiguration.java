@@ -4,8 +4,11 @@ import io.ridgeline.adapter.ClientSettings;
 import io.ridgeline.adapter.GroupMembers;
 import io.ridgeline.adapter.local.LocalRidgeline;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.typed.EventTypes;
+import io.ridgeline.client.typed.TypedClient;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -13,10 +16,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 
-/// Provides a [RidgelineClient], unless the application has its own, and runs the handlers of
-/// consumer groups. With `ridgeline.local.enabled`, it also starts a node, which ends with the
-/// application context.
+/// Provides a [RidgelineClient] and a [TypedClient], unless the application has its own, and runs
+/// the handlers of consumer groups. With `ridgeline.local.enabled`, it also starts a node, which
+/// ends with the application context.
 @AutoConfiguration
 @EnableConfigurationProperties(RidgelineProperties.class)
 public final class RidgelineAutoConfiguration {
@@ -57,6 +61,23 @@ public final class RidgelineAutoConfiguration {
                         .toBuilder();
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         return builder.build();
+    }
+
+    @Bean
+    @ConditionalOnProperty("ridgeline.correlate")
+    RidgelineClientCustomizer ridgelineCorrelation() {
+        return RidgelineClient.Builder::correlate;
+    }
+
+    /// Lazy, so that an application without typed events needs no Jackson.
+    @Bean
+    @Lazy
+    @ConditionalOnMissingBean
+    TypedClient ridgelineTypedClient(BeanFactory beans, ObjectProvider<EventTypes<?>> declared) {
+        return TypedClient.of(
+                beans.getBean(RidgelineClient.class),
+                ApplicationMapping.of(beans),
+                declared.stream().toList());
     }
 
     @Bean

@@ -2,11 +2,12 @@ package io.ridgeline.adapter;
 
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.typed.TypedClient;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
 
 /// The members that an application declares with annotations. Thread-safe.
 public final class GroupMembers {
@@ -21,11 +22,21 @@ public final class GroupMembers {
     /// @throws IllegalStateException if a group refuses its member. The others have then left again
     public synchronized void start(
             RidgelineClient client, Map<GroupMethod, GroupMethod.Invoker> handlers) {
+        start(client, () -> TypedClient.of(client), handlers);
+    }
+
+    /// Like [#start(RidgelineClient, Map)], with the application's mapping of typed events.
+    ///
+    /// @param typed is called only for a handler that takes records
+    public synchronized void start(
+            RidgelineClient client,
+            Supplier<TypedClient> typed,
+            Map<GroupMethod, GroupMethod.Invoker> handlers) {
         declared = handlers.keySet().stream().map(GroupMethod::groupName).toList();
         handlers.forEach((method, invoker) -> {
             try {
-                members.put(method.groupName(), method.start(client, invoker));
-            } catch (RidgelineException | IllegalArgumentException e) {
+                members.put(method.groupName(), method.start(client, typed, invoker));
+            } catch (RuntimeException e) {
                 stop();
                 throw new IllegalStateException(
                         "%s cannot join group %s: %s"

@@ -1,23 +1,24 @@
 package io.ridgeline.adapter;
 
 import io.ridgeline.adapter.group.ConsumerGroup;
-import io.ridgeline.client.Delivery;
 import io.ridgeline.client.Group;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.GroupStart;
-import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.typed.EventTypes;
+import io.ridgeline.client.typed.TypedClient;
+import io.ridgeline.client.typed.TypedEvents;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /// A valid method with [ConsumerGroup].
 public final class GroupMethod {
@@ -31,20 +32,22 @@ public final class GroupMethod {
 
     private final Method method;
     private final ConsumerGroup group;
+    private final HandlerParameters parameters;
 
     /// @throws IllegalArgumentException if the signature or the annotation is wrong
     public GroupMethod(Method method, ConsumerGroup group) {
         this.method = method;
         this.group = group;
-        Type[] parameters = method.getGenericParameterTypes();
-        require(
-                (parameters.length == 1
-                                || (parameters.length == 2 && parameters[1].equals(Delivery.class)))
-                        && (parameters[0].equals(RecordedEvent.class)
-                                || isListOfEvents(parameters[0])),
-                "takes "
-                        + Arrays.stream(parameters).map(Type::getTypeName).toList()
-                        + ", expected a RecordedEvent or a List<RecordedEvent>, and optionally a Delivery");
+        List<String> given =
+                Arrays.stream(method.getGenericParameterTypes()).map(Type::getTypeName).toList();
+        parameters =
+                HandlerParameters.of(method)
+                        .orElseThrow(() ->
+                                invalid("takes " + given + ", " + HandlerParameters.EXPECTED));
+        Class<?> root = parameters.root();
+        if (root != null) {
+            requireEventTypes(root);
+        }
         require(
                 method.getReturnType() == void.class,
                 "returns "
@@ -68,16 +71,22 @@ public final class GroupMethod {
                 "has %d attempts, expected 1 to %d".formatted(group.attempts(), ATTEMPTS_MAX));
     }
 
-    private static boolean isListOfEvents(Type type) {
-        return type instanceof ParameterizedType list
-                && list.getRawType().equals(List.class)
-                && list.getActualTypeArguments()[0].equals(RecordedEvent.class);
+    private void requireEventTypes(Class<?> root) {
+        try {
+            EventTypes.of(root);
+        } catch (IllegalArgumentException e) {
+            throw invalid("takes events of " + root.getName() + ", but " + e.getMessage());
+        }
     }
 
     private void require(boolean holds, String problem) {
         if (!holds) {
-            throw new IllegalArgumentException(this + " " + problem);
+            throw invalid(problem);
         }
+    }
+
+    private IllegalArgumentException invalid(String problem) {
+        return new IllegalArgumentException(this + " " + problem);
     }
 
     /// Checks the methods of an application. Two members of one group would each get only a part of
@@ -116,7 +125,7 @@ public final class GroupMethod {
         };
     }
 
-    GroupMember start(RidgelineClient client, Invoker invoker) {
+    GroupMember start(RidgelineClient client, Supplier<TypedClient> typed, Invoker invoker) {
         Group builder =
                 client.group(group.name())
                         .concurrency(group.concurrency())
@@ -138,21 +147,46 @@ public final class GroupMethod {
             builder.attempts(group.attempts());
         }
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        return method.getParameterTypes()[0] == List.class
-                ? builder.startBatches(
-                        (events, delivery) -> call(invoker, loader, events, delivery))
-                : builder.start((event, delivery) -> call(invoker, loader, event, delivery));
+        Invoker inApplication =
+                arguments -> {
+                    // Frameworks find the application through this loader, and the thread belongs
+                    // to the member.
+                    Thread.currentThread().setContextClassLoader(loader);
+                    invoker.invoke(arguments);
+                };
+        Class<?> root = parameters.root();
+        return root == null
+                ? startRecorded(builder, inApplication)
+                : startTyped(builder, typed.get().events(root), inApplication);
     }
 
-    private void call(Invoker invoker, ClassLoader loader, Object events, Delivery delivery)
-            throws Exception {
-        // Frameworks find the application through this loader, and the thread belongs to the
-        // member.
-        Thread.currentThread().setContextClassLoader(loader);
-        invoker.invoke(
-                method.getParameterCount() == 1
-                        ? new Object[] {events}
-                        : new Object[] {events, delivery});
+    private GroupMember startRecorded(Group builder, Invoker invoker) {
+        return parameters.isBatch()
+                ? builder.startBatches((events, delivery) ->
+                        invoker.invoke(parameters.arguments(events, null, delivery)))
+                : builder.start((event, delivery) ->
+                        invoker.invoke(parameters.arguments(event, event, delivery)));
+    }
+
+    private <E> GroupMember startTyped(Group builder, TypedEvents<E> events, Invoker invoker) {
+        Class<?> wanted = parameters.event();
+        if (parameters.isBatch()) {
+            return builder.startBatches((stored, delivery) -> {
+                List<E> batch =
+                        events.decodeAll(stored).stream().filter(wanted::isInstance).toList();
+                if (!batch.isEmpty()) {
+                    invoker.invoke(parameters.arguments(batch, null, delivery));
+                }
+            });
+        }
+        return builder.start((stored, delivery) ->
+                events.handle(
+                        stored,
+                        (event, recorded) -> {
+                            if (wanted.isInstance(event)) {
+                                invoker.invoke(parameters.arguments(event, recorded, delivery));
+                            }
+                        }));
     }
 
     @Override

@@ -36,6 +36,17 @@ class SeatsIT {
     }
 
     @Test
+    void theWaitlistUsesRecordsAndShowsInTheMetrics() throws Exception {
+        send("POST", "/shows/tempest/waitlist", "erin");
+        assertThat(send("POST", "/shows/tempest/waitlist", "frank").body())
+                .isEqualTo("place 2, greeted [erin, frank]\n");
+        assertThat(send("GET", "/q/metrics", "").body())
+                .contains(
+                        "ridgeline_client_appends_seconds_count{outcome=\"OK\"}",
+                        "ridgeline_client_delay_seconds_count{kind=\"group\",name=\"greetings\"}");
+    }
+
+    @Test
     void readinessIncludesTheStoreAndTheGroups() throws Exception {
         // The member has joined once it has handled an event.
         send("PUT", "/shows/lear/seats/c1", "dave");

@@ -9,8 +9,10 @@ import io.ridgeline.adapter.GroupMembers;
 import io.ridgeline.adapter.GroupMethod;
 import io.ridgeline.adapter.HealthReport;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.typed.TypedClient;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Singleton;
 import jakarta.interceptor.Interceptor;
 import java.util.LinkedHashMap;
@@ -25,6 +27,7 @@ public final class GroupLifecycle {
     void start(
             @Observes @Priority(Interceptor.Priority.PLATFORM_AFTER) StartupEvent event,
             RidgelineClient client,
+            Instance<TypedClient> typed,
             GroupBeans beans) {
         ArcContainer container = Arc.container();
         Map<GroupMethod, GroupMethod.Invoker> handlers = new LinkedHashMap<>();
@@ -39,7 +42,7 @@ public final class GroupLifecycle {
                                                     container.requestContext(),
                                                     GroupMethod.invoker(bean, method))));
                 });
-        members.start(client, handlers);
+        members.start(client, typed::get, handlers);
     }
 
     /// Hibernate and other extensions need a request context.

@@ -13,9 +13,11 @@ import java.lang.annotation.Target;
 /// void charge(RecordedEvent event) { … }
 /// ```
 ///
-/// The method takes a `RecordedEvent` or a `List<RecordedEvent>`, and optionally a `Delivery`. It
-/// returns `void`, and is neither private nor static. It may block. Events count as handled when it
-/// returns; after an exception, they are retried, and then their stream is parked.
+/// The method takes an event or a `List` of events, and optionally a `Delivery`. An event is a
+/// `RecordedEvent`, or [a record of a sealed interface][io.ridgeline.client.typed.TypedClient],
+/// which its `RecordedEvent` can follow. A method that takes one of these records passes over the
+/// others. It returns `void`, and is neither private nor static. It may block. Events count as
+/// handled when it returns; after an exception, they are retried, and then their stream is parked.
 ///
 /// The application joins the group once it has started, and leaves before its client is closed. The
 /// first member creates the group. An application whose mode, key or filter differs from that of

@@ -9,15 +9,18 @@ import io.quarkus.deployment.builditem.ExtensionSslNativeSupportBuildItem;
 import io.quarkus.deployment.builditem.FeatureBuildItem;
 import io.quarkus.deployment.builditem.nativeimage.RuntimeInitializedClassBuildItem;
 import io.quarkus.deployment.dev.devservices.DevServicesConfig;
+import io.quarkus.deployment.metrics.MetricsCapabilityBuildItem;
 import io.quarkus.runtime.configuration.ConfigUtils;
+import io.quarkus.runtime.metrics.MetricsFactory;
 import io.quarkus.smallrye.health.deployment.spi.HealthBuildItem;
 import io.ridgeline.client.EventIds;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.quarkus.RidgelineClientProducer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-/// Adds the client, its health check and its Dev Service to an application.
+/// Adds the client, its health check, its metrics and its Dev Service to an application.
 final class RidgelineClientProcessor {
     private static final String FEATURE = "ridgeline-client";
     private static final String SERVERS = "quarkus.ridgeline.servers";
@@ -37,6 +40,17 @@ final class RidgelineClientProcessor {
     HealthBuildItem health(RidgelineBuildConfig config) {
         return new HealthBuildItem(
                 "io.ridgeline.quarkus.RidgelineHealthCheck", config.healthEnabled());
+    }
+
+    @BuildStep
+    void metrics(
+            Optional<MetricsCapabilityBuildItem> metrics,
+            BuildProducer<AdditionalBeanBuildItem> beans) {
+        if (metrics.filter(it -> it.metricsSupported(MetricsFactory.MICROMETER)).isPresent()) {
+            beans.produce(
+                    AdditionalBeanBuildItem.unremovableOf(
+                            "io.ridgeline.quarkus.ClientMetricsProducer"));
+        }
     }
 
     @BuildStep

@@ -1,0 +1,143 @@
+package io.ridgeline.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ridgeline.adapter.group.ConsumerGroup;
+import io.ridgeline.adapter.local.LocalRidgeline;
+import io.ridgeline.client.Correlation;
+import io.ridgeline.client.Delivery;
+import io.ridgeline.client.Position;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
+import io.ridgeline.client.micrometer.ClientMetrics;
+import io.ridgeline.client.typed.EventTypes;
+import io.ridgeline.client.typed.TypedClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.json.JsonMapper;
+
+// Spring calls the handlers by reflection.
+@SuppressWarnings({"UnusedMethod", "UnusedVariable"})
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class TypedEventsIT {
+    private final LocalRidgeline node = LocalRidgeline.builder().start();
+
+    private final ApplicationContextRunner runner =
+            new ApplicationContextRunner()
+                    .withConfiguration(
+                            AutoConfigurations.of(
+                                    RidgelineAutoConfiguration.class,
+                                    RidgelineMetricsAutoConfiguration.class))
+                    .withPropertyValues("ridgeline.servers=" + node.servers());
+
+    sealed interface BookEvent {}
+
+    record Lent(String memberName) implements BookEvent {}
+
+    record Returned() implements BookEvent {}
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    @Test
+    void recordsAreWrittenByTheMapperOfTheApplication() {
+        runner.withBean(
+                        JsonMapper.class,
+                        () ->
+                                JsonMapper.builder()
+                                        .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+                                        .build())
+                .run(context ->
+                        assertThat(lend(context, "three").dataText())
+                                .isEqualTo("{\"member_name\":\"ann\"}"));
+        runner.withBean(
+                        ObjectMapper.class,
+                        () ->
+                                new ObjectMapper()
+                                        .setPropertyNamingStrategy(
+                                                com.fasterxml.jackson.databind
+                                                        .PropertyNamingStrategies.KEBAB_CASE))
+                .run(context ->
+                        assertThat(lend(context, "two").dataText())
+                                .isEqualTo("{\"member-name\":\"ann\"}"));
+    }
+
+    @Test
+    void handlersGetTheRecordsThatFitTheirParameters() {
+        runner.withPropertyValues("ridgeline.correlate=true")
+                .withBean(Handlers.class)
+                .withBean(EventTypes.class, () -> EventTypes.of(BookEvent.class).ignoring("Dusted"))
+                .run(context -> {
+                    RidgelineClient client = context.getBean(RidgelineClient.class);
+                    RecordedEvent lent = lend(context, "book-1");
+                    client.append("book-1").event("Dusted", "{}").event("Returned", "{}").send();
+                    for (String group : List.of("all", "loans", "batches")) {
+                        client.group(group).await(Position.START, Duration.ofSeconds(60));
+                    }
+
+                    Handlers handlers = context.getBean(Handlers.class);
+                    assertThat(handlers.all).containsExactly(new Lent("ann"), new Returned());
+                    assertThat(handlers.batches).containsExactly(new Returned());
+                    assertThat(client.read(Source.stream("mail-ann")).stream().toList())
+                            .singleElement()
+                            .satisfies(mail -> {
+                                assertThat(mail.dataText()).isEqualTo("\"book-1, attempt 1\"");
+                                assertThat(Correlation.causationId(mail))
+                                        .contains(lent.id().toString());
+                            });
+                    assertThat(context).hasSingleBean(ClientMetrics.class);
+                });
+    }
+
+    static final class Handlers {
+        final List<BookEvent> all = new CopyOnWriteArrayList<>();
+        final List<Returned> batches = new CopyOnWriteArrayList<>();
+        private final RidgelineClient client;
+
+        Handlers(RidgelineClient client) {
+            this.client = client;
+        }
+
+        @ConsumerGroup(name = "all", streamPrefixes = "book-")
+        void onAny(BookEvent event) {
+            all.add(event);
+        }
+
+        @ConsumerGroup(name = "loans", streamPrefixes = "book-")
+        void onLent(Lent event, RecordedEvent recorded, Delivery delivery) {
+            client.append("mail-" + event.memberName())
+                    .event(
+                            "Sent",
+                            "\"" + recorded.stream() + ", attempt " + delivery.attempt() + "\"")
+                    .send();
+        }
+
+        @ConsumerGroup(name = "batches", streamPrefixes = "book-")
+        void onReturned(List<Returned> events) {
+            batches.addAll(events);
+        }
+    }
+
+    private static RecordedEvent lend(ApplicationContext context, String stream) {
+        context.getBean(TypedClient.class)
+                .events(BookEvent.class)
+                .append(stream, List.of(new Lent("ann")))
+                .send();
+        return context.getBean(RidgelineClient.class)
+                .read(Source.stream(stream))
+                .first()
+                .orElseThrow();
+    }
+}
