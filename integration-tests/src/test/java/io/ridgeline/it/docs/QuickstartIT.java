@@ -1,5 +1,7 @@
 package io.ridgeline.it.docs;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.client.RidgelineClient;
@@ -27,8 +29,6 @@ import org.w3c.dom.Document;
 @Tag("ci")
 class QuickstartIT {
     private static final Path EXAMPLE = TestEnvironment.root().resolve("examples/java-quickstart");
-    private static final Pattern JAVA_EXCERPT =
-            Pattern.compile("```java quickstart\n(.*?)```", Pattern.DOTALL);
 
     @Test
     void secondRunResumesFromTheCheckpoint() throws Exception {
@@ -73,14 +73,15 @@ class QuickstartIT {
                 .isEqualTo(xpath.evaluate("/project/parent/version", client));
     }
 
-    @Test
-    void guideQuotesTheExample() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"quickstart,java-quickstart", "spring-cart,spring-cart"})
+    void guideQuotesTheExample(String label, String example) throws IOException {
         StringBuilder code = new StringBuilder();
-        for (Path source : Example.sources("java-quickstart")) {
+        for (Path source : Example.sources(example)) {
             code.append(withoutIndentation(Files.readString(source)));
         }
         Matcher excerpts =
-                JAVA_EXCERPT.matcher(
+                Pattern.compile("```java " + label + "\n(.*?)```", Pattern.DOTALL).matcher(
                         Files.readString(TestEnvironment.root().resolve("docs/java-client.md")));
         List<String> found = new ArrayList<>();
         while (excerpts.find()) {
