@@ -39,9 +39,13 @@ record HandlerParameters(
         boolean isTyped = event != RecordedEvent.class;
         boolean takesRecorded = isTyped && !isBatch && take(RecordedEvent.class, rest);
         boolean takesDelivery = take(Delivery.class, rest);
-        return rest.isEmpty() && (!isTyped || rootOf(event).isSealed())
+        return rest.isEmpty() && (!isTyped || isTypedEvent(event))
                 ? Optional.of(new HandlerParameters(event, isBatch, takesRecorded, takesDelivery))
                 : Optional.empty();
+    }
+
+    private static boolean isTypedEvent(Class<?> type) {
+        return (type.isRecord() || type.isInterface()) && rootOf(type).isSealed();
     }
 
     private static boolean take(Class<?> type, List<Type> rest) {
