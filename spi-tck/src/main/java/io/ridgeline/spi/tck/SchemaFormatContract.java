@@ -109,6 +109,18 @@ public abstract class SchemaFormatContract {
     }
 
     @Test
+    void onlyMatchingDataIsDecoded() {
+        ParsedSchema schema = parse(format(), schema());
+        Random random = new Random(1);
+        assertThat(schema.toJson(view(mismatchingData()))).isEmpty();
+        assertThat(
+                        Stream.generate(() -> damaged(matchingData(), random))
+                                .limit(2_000)
+                                .filter(data -> schema.toJson(view(data)).isPresent()))
+                .allSatisfy(data -> assertThat(schema.findMismatch(view(data))).isEmpty());
+    }
+
+    @Test
     void threadsCanShareASchema() {
         ParsedSchema schema = parse(format(), schema());
         List<byte[]> data = List.of(matchingData(), mismatchingData());

@@ -9,6 +9,9 @@ import java.util.Optional;
 /// Its methods run on worker threads that all clients share. They must not block, and must limit
 /// their time, memory and depth of recursion for any input.
 public interface ParsedSchema {
+    /// The maximum number of characters that [#toJson] and [#toText] return.
+    int TEXT_LENGTH_MAX = 1 << 20;
+
     /// Checks the data of an event. Data that is malformed, or exceeds a limit of the format, does
     /// not match.
     ///
@@ -33,5 +36,23 @@ public interface ParsedSchema {
     /// @return false by default
     default boolean isSameAs(ParsedSchema other) {
         return false;
+    }
+
+    /// Decodes the data of an event for people, such as the users of the console. The form of the
+    /// JSON is up to the format, and may change between releases.
+    ///
+    /// @param data as for [#findMismatch]
+    /// @return one JSON value; empty by default, if the data does not match, or if the text would
+    ///   exceed [#TEXT_LENGTH_MAX]
+    default Optional<String> toJson(ByteBuffer data) {
+        return Optional.empty();
+    }
+
+    /// Describes this schema for people, in a format whose definitions are binary.
+    ///
+    /// @return empty by default, which shows the definition as it was registered; also if the text
+    ///   would exceed [#TEXT_LENGTH_MAX]
+    default Optional<String> toText() {
+        return Optional.empty();
     }
 }

@@ -53,6 +53,11 @@ final class AvroSchema implements ParsedSchema {
     }
 
     @Override
+    public Optional<String> toJson(ByteBuffer data) {
+        return AvroJson.of(schema, data);
+    }
+
+    @Override
     public List<String> findIncompatibilities(ParsedSchema writer) {
         Schema written = ((AvroSchema) writer).schema;
         List<String> unresolved = resolve(written);

@@ -70,6 +70,45 @@ class AvroSchemaTest extends SchemaFormatContract {
         return AvroSchema.parse(ByteBuffer.wrap(schema), "");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    ['null','string']                                                 | 020422c3a9       | ``
+                    ['null','string']                                                 | 020622c3a9       | '\\'é'
+                    {'type':'array','items':'long'}                                   | 0304010200       | [-1,1]
+                    {'type':'map','values':'boolean'}                                 | 0202610100       | {'a':true}
+                    {'type':'enum','name':'E','symbols':['X','Y']}                    | 02               | 'Y'
+                    {'type':'fixed','name':'F','size':3}                              | 010203           | 'AQID'
+                    'float'                                                           | 0000c07f         | 'NaN'
+                    {'type':'int','logicalType':'date'}                               | 02               | '1970-01-02'
+                    {'type':'int','logicalType':'time-millis'}                        | d00f             | '00:00:01'
+                    {'type':'int','logicalType':'time-millis'}                        | 01               | -1
+                    {'type':'long','logicalType':'timestamp-micros'}                  | d00f             | '1970-01-01T00:00:00.001Z'
+                    {'type':'bytes','logicalType':'decimal','precision':6,'scale':2}  | 04619e           | 249.90
+                    """)
+    void decodesDataAsJson(String schema, String hex, String expected) {
+        assertThat(
+                        parse(json(schema))
+                                .toJson(ByteBuffer.wrap(HexFormat.of().parseHex(hex)))
+                                .orElse(""))
+                .isEqualTo(expected.replace('\'', '"'));
+    }
+
+    @Test
+    void aFewBytesCannotBecomeAHugeText() {
+        AvroSchema schema =
+                parse(
+                        json(
+                                "{'type':'array','items':{'type':'record','name':'R','fields':[{'name':'%s','type':'null'}]}}"
+                                        .formatted("n".repeat(10_000))));
+        ByteBuffer thousandRecords = ByteBuffer.wrap(HexFormat.of().parseHex("d00f00"));
+        assertThat(schema.findMismatch(thousandRecords.duplicate())).isEmpty();
+        assertThat(schema.toJson(thousandRecords)).isEmpty();
+    }
+
     @Test
     void acceptsWhatAvroWrites() throws IOException {
         byte[] definition =

@@ -95,6 +95,16 @@ final class ProtobufSchema implements ParsedSchema {
     }
 
     @Override
+    public Optional<String> toJson(ByteBuffer data) {
+        return ProtobufJson.of(message, data);
+    }
+
+    @Override
+    public Optional<String> toText() {
+        return ProtobufText.of(message);
+    }
+
+    @Override
     public List<String> findIncompatibilities(ParsedSchema writer) {
         return ProtobufCompatibility.check(message, ((ProtobufSchema) writer).message);
     }

@@ -16,8 +16,11 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DurationProto;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.SourceContextProto;
+import com.google.protobuf.Struct;
+import com.google.protobuf.StructProto;
 import com.google.protobuf.TimestampProto;
 import com.google.protobuf.TypeProto;
+import com.google.protobuf.Value;
 import com.google.protobuf.WrappersProto;
 import io.ridgeline.spi.schema.SchemaFormat;
 import io.ridgeline.spi.tck.SchemaFormatContract;
@@ -100,6 +103,70 @@ class ProtobufSchemaTest extends SchemaFormatContract {
                         .setName("order.proto")
                         .addMessageType(order)
                         .build());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    optional string id 1                             | 0a03220a01             | {'id':'\\'\\n\\u0001'}
+                    repeated sint32 n 1                              | 0a0201020803           | {'n':[-1,1,-2]}
+                    optional uint64 n 1                              | 08ffffffffffffffffff01 | {'n':18446744073709551615}
+                    optional float n 1                               | 0d0000c07f             | {'n':'NaN'}
+                    optional bytes b 1, optional Large e 2           | 10010a03010203         | {'b':'AQID','e':'C'}
+                    optional bool b 1                                | 08000801               | {'b':true}
+                    oneof int32 a 1, oneof int32 b 2                 | 08011002               | {'b':2}
+                    repeated int32 n 1, optional Order next 2        | 1202080112020802       | {'next':{'n':[1,2]}}
+                    """)
+    void decodesDataAsJson(String fields, String hex, String expected) {
+        assertThat(parse(fields).toJson(ByteBuffer.wrap(HexFormat.of().parseHex(hex))))
+                .contains(expected.replace('\'', '"'));
+    }
+
+    @Test
+    void decodesMapsAndTimestamps() {
+        ProtobufSchema struct =
+                ProtobufSchema.parse(
+                        ByteBuffer.wrap(set(StructProto.getDescriptor().toProto())),
+                        "google.protobuf.Struct");
+        Struct data =
+                Struct.newBuilder()
+                        .putFields("a", Value.newBuilder().setBoolValue(true).build())
+                        .build();
+        assertThat(struct.toJson(ByteBuffer.wrap(data.toByteArray())))
+                .contains("{\"fields\":{\"a\":{\"bool_value\":true}}}");
+        assertThat(struct.toText().orElseThrow())
+                .contains("map<string, google.protobuf.Value> fields = 1;");
+
+        ProtobufSchema timestamp =
+                ProtobufSchema.parse(
+                        ByteBuffer.wrap(set(TimestampProto.getDescriptor().toProto())), "");
+        assertThat(timestamp.toJson(ByteBuffer.wrap(new byte[] {8, 60})))
+                .contains("\"1970-01-01T00:01:00Z\"");
+    }
+
+    @Test
+    void outlinesTheMessageAndTheTypesThatItUses() {
+        assertThat(
+                        parse("required string id 1, repeated Order parts 2, oneof Large size 3")
+                                .toText())
+                .contains(
+                        """
+                        message Order {
+                          required string id = 1;
+                          repeated Order parts = 2;
+                          oneof choice {
+                            Order.Large size = 3;
+                          }
+                        }
+
+                        enum Order.Large {
+                          B = 0;
+                          C = 1;
+                        }\
+                        """);
     }
 
     private static byte[] set(FileDescriptorProto... files) {
