@@ -113,8 +113,10 @@ record GroupChecks(Duration patience) {
         worstFirst.stream()
                 .limit(NAMED_MAX)
                 .forEach(group ->
-                        findings.add(
-                                code, "group " + group.getName() + " " + description.apply(group)));
+                        findings.addForGroup(
+                                code,
+                                group.getName(),
+                                "group " + group.getName() + " " + description.apply(group)));
         if (worstFirst.size() > NAMED_MAX) {
             findings.add(
                     code,

@@ -41,6 +41,16 @@ final class HealthFindings {
         partitionsOf(code, self, message);
     }
 
+    /// Adds a finding about a consumer group, whose name goes into the commands of the next step.
+    void addForGroup(HealthCode code, String group, String message) {
+        HealthFinding finding = code.finding(self, message);
+        partitions.putIfAbsent(
+                finding.toBuilder()
+                        .setNextStep(finding.getNextStep().replace("NAME", group))
+                        .build(),
+                new ArrayList<>());
+    }
+
     /// Adds a finding. Equal ones of several partitions become one.
     void add(HealthCode code, PartitionId partition, String message) {
         add(code, self, partition, message);

@@ -77,6 +77,16 @@ class GroupChecksTest {
     }
 
     @Test
+    void theCommandsOfTheNextStepNameTheGroup() {
+        HealthFindings findings = new HealthFindings("a");
+        GroupStatus mail =
+                group(GroupState.GROUP_STATE_RUNNING).setName("mail").setParkedStreams(1).build();
+        new GroupChecks(Duration.ofMinutes(1)).check(List.of(mail), findings);
+        assertThat(findings.toList().getFirst().getNextStep())
+                .contains("'ridgeline group parked mail'", "'ridgeline group retry mail --all'");
+    }
+
+    @Test
     void onlyTheWorstGroupsAreNamed() {
         assertThat(
                         findings(
