@@ -18,6 +18,7 @@ import io.ridgeline.runtime.shard.ShardLoopListener;
 import io.ridgeline.runtime.thread.Threads;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.ProtocolVersions;
+import io.ridgeline.spi.schema.SchemaFormat;
 import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.storage.EventStorageProvider;
 import io.ridgeline.spi.topology.Member;
@@ -107,6 +108,11 @@ public final class Node {
     /// {@return the features, which refuse most requests until the node has started}
     public Features features() {
         return features;
+    }
+
+    /// {@return the plugin for a schema language, if it is installed}
+    public Optional<SchemaFormat> schemaFormat(String id) {
+        return features.schemas().format(id);
     }
 
     /// {@return the state of the started node; null until it has opened its partitions}

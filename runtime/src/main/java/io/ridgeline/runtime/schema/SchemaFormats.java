@@ -30,6 +30,10 @@ final class SchemaFormats {
         return Collections.unmodifiableSet(byId.keySet());
     }
 
+    Optional<SchemaFormat> find(String id) {
+        return Optional.ofNullable(byId.get(id));
+    }
+
     /// @throws InvalidSchemaException also if the plugin is missing or fails
     ParsedSchema parse(Schema schema) {
         SchemaFormat format = byId.get(schema.getFormat());

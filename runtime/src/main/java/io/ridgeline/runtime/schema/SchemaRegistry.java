@@ -22,6 +22,7 @@ import io.ridgeline.spi.schema.SchemaFormatProvider;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -68,6 +69,11 @@ public final class SchemaRegistry {
             }
         }
         formats = new SchemaFormats(created);
+    }
+
+    /// {@return an installed format}
+    public Optional<SchemaFormat> format(String id) {
+        return formats.find(id);
     }
 
     /// Keeps the copy of the registry up to date, once the node has opened its partitions.
