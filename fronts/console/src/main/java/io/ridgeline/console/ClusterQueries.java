@@ -1,6 +1,5 @@
 package io.ridgeline.console;
 
-import com.google.protobuf.Message;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.api.v1.Subscriber;
@@ -56,11 +55,16 @@ final class ClusterQueries {
                                         .setUser(parameters.text("user"))
                                         .setLimit(AUDIT_RECORDS_PER_NODE)
                                         .build());
-        return result(answers, answers.byNode().values().stream().flatMap(List::stream));
+        return result(
+                answers,
+                answers.byNode().values().stream()
+                        .flatMap(List::stream)
+                        .map(each ->
+                                JsonFields.of(each)
+                                        .put("fields", AuditText.fields(each.getRequest()))));
     }
 
-    private static JsonFields result(
-            Monitoring.Answers<?> answers, Stream<? extends Message> items) {
+    private static JsonFields result(Monitoring.Answers<?> answers, Stream<?> items) {
         return new JsonFields()
                 .put("items", items.toList())
                 .put("failures", withHints(answers.failures()));

@@ -34,6 +34,7 @@ final class ConsoleApi {
     private final Node node;
     private final AccessControl access;
     private final ClientPool clients;
+    private final SchemaPlugins plugins;
 
     // Separate limits, so that readers of events cannot lock out operators.
     private final Semaphore operatorQueries = new Semaphore(8);
@@ -41,12 +42,15 @@ final class ConsoleApi {
     private final Semaphore operations = new Semaphore(4);
     private final Semaphore erasures = new Semaphore(2);
     private final Semaphore reads = new Semaphore(3);
+    private final Semaphore scans = new Semaphore(3);
+    private final Semaphore writes = new Semaphore(2);
     private final Semaphore tails = new Semaphore(4);
 
     ConsoleApi(Node node, AccessControl access, ClientPool clients) {
         this.node = node;
         this.access = access;
         this.clients = clients;
+        plugins = new SchemaPlugins(node::schemaFormat);
     }
 
     /// @param name the last part of the path
@@ -79,15 +83,36 @@ final class ConsoleApi {
                         call.start(queries, client -> ClusterQueries.audit(client, parameters));
                 case "streams" ->
                         call.start(reads, client -> EventQueries.streams(client, parameters));
-                case "events" ->
-                        call.start(reads, client -> EventQueries.events(client, parameters));
-                case "event" -> call.start(reads, client -> EventQueries.event(client, parameters));
+                case "events" -> call.start(reads, parameters, EventQueries::events);
+                case "event" -> call.start(reads, parameters, EventQueries::event);
+                case "causes" -> call.start(reads, parameters, CauseQueries::causes);
+                case "effects" -> call.start(scans, parameters, CauseQueries::effects);
+                case "search" -> call.start(scans, parameters, TextSearch::step);
+                case "recent" -> call.start(scans, parameters, StreamQueries::recent);
+                case "progress" ->
+                        call.start(otherQueries, client -> GroupProgress.of(client, parameters));
+                case "stream" ->
+                        call.start(
+                                otherQueries, client -> StreamQueries.details(client, parameters));
+                case "schemas" ->
+                        call.start(queries, client -> SchemaQueries.schemas(client, parameters));
+                case "schema" ->
+                        call.start(
+                                queries,
+                                client -> SchemaQueries.schema(client, parameters, plugins));
                 case "tail" ->
                         call.start(
                                 tails,
                                 client ->
-                                        new LiveTail(response)
+                                        new LiveTail(
+                                                        response,
+                                                        decoder(client),
+                                                        parameters.text("text"))
                                                 .run(client, EventSelection.of(parameters)));
+                case "append" ->
+                        call.start(writes, client -> AppendRequest.run(client, parameters));
+                case "create-group" ->
+                        call.start(writes, client -> GroupCreation.run(client, parameters));
                 case "operation" -> {
                     requireOperator(user);
                     call.start(
@@ -156,9 +181,20 @@ final class ConsoleApi {
                 .put("cluster", config.cluster())
                 .put("user", access.isEnabled() ? user.name() : "")
                 .put("mayRead", user.has(Permission.READ))
+                .put("mayWrite", user.has(Permission.WRITE))
+                .put("prefixes", user.streamPrefixes())
                 .put("mayOperate", user.has(Permission.OPERATE))
                 .put("mayErase", user.has(Permission.ERASE))
                 .put("warnings", access.warnings());
+    }
+
+    private EventDecoder decoder(RidgelineClient client) {
+        return new EventDecoder(client, plugins);
+    }
+
+    /// A request whose answer shows the data of events.
+    private interface EventQuery {
+        JsonFields answer(RidgelineClient client, Parameters parameters, EventDecoder decoder);
     }
 
     /// A request that needs a client.
@@ -171,6 +207,10 @@ final class ConsoleApi {
         Call(Credentials credentials, HttpServerRequest request) {
             this.credentials = credentials;
             this.request = request;
+        }
+
+        void start(Semaphore permits, Parameters parameters, EventQuery query) {
+            start(permits, client -> query.answer(client, parameters, decoder(client)));
         }
 
         void start(Semaphore permits, Function<RidgelineClient, JsonFields> answer) {

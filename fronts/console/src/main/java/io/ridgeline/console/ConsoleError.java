@@ -54,11 +54,17 @@ final class ConsoleError extends RuntimeException {
 
     private int status() {
         return switch (code) {
-            case INVALID_REQUEST, TOO_LARGE -> 400;
+            case INVALID_REQUEST, TOO_LARGE, SCHEMA_MISMATCH -> 400;
             case UNAUTHENTICATED -> 401;
             case PERMISSION_DENIED -> 403;
             case NOT_FOUND -> 404;
-            case COMMAND_REFUSED, WOULD_LOSE_REDUNDANCY, HISTORY_MISMATCH -> 409;
+            case COMMAND_REFUSED,
+                    WOULD_LOSE_REDUNDANCY,
+                    HISTORY_MISMATCH,
+                    VERSION_CONFLICT,
+                    EVENT_ID_CONFLICT,
+                    STREAM_DELETED ->
+                    409;
             case INTERNAL, DAMAGED -> 500;
             default -> 503;
         };

@@ -1,5 +1,6 @@
 package io.ridgeline.console;
 
+import io.ridgeline.admin.GroupText;
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
@@ -31,7 +32,7 @@ final class EventQueries {
     /// are too new.
     private static final long PAGE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final int PREVIEW_BYTES = 160;
+    private static final int PREVIEW_BYTES = 240;
     private static final int CONTENT_BYTES_MAX = 256 << 10;
 
     private EventQueries() {}
@@ -60,24 +61,20 @@ final class EventQueries {
     }
 
     /// {@return a page of events, newest first; or the one with the requested id}
-    static JsonFields events(RidgelineClient client, Parameters parameters) {
+    static JsonFields events(RidgelineClient client, Parameters parameters, EventDecoder decoder) {
         EventSelection selection = EventSelection.of(parameters);
         if (!parameters.text("id").isBlank()) {
             return page(
-                    client.get(parameters.id("id")).map(EventQueries::summary).stream().toList(),
+                    client
+                            .get(parameters.id("id"))
+                            .map(event -> summary(event, decoder.decode(event)))
+                            .stream()
+                            .toList(),
                     null);
         }
         Instant until = parameters.time("until");
         boolean isAll = selection.source().equals(Source.all());
-        // A local read also works without a quorum.
-        Read read = selection.read(client).local().backward();
-        if (isAll && !parameters.text("before").isEmpty()) {
-            read.afterOrdinal(parameters.ordinal("before"));
-        } else if (isAll && until != null) {
-            read.fromTime(until);
-        } else if (!isAll && !parameters.text("from").isEmpty()) {
-            read.from(parameters.number("from"));
-        }
+        Read read = selection.newestFirst(client, parameters);
         if (isAll || until == null) {
             // One more event tells whether there is a next page.
             read.limit(PAGE_ITEMS + 1);
@@ -95,65 +92,72 @@ final class EventQueries {
                             found,
                             isAll
                                     ? new JsonFields().put("before", Long.toString(lastOrdinal))
-                                    : from(selection, event));
+                                    : EventSelection.from(selection.source(), event));
                 } else if (isAll
                         || until == null
                         || !event.commitTime().orElse(until).isAfter(until)) {
                     bytesLeft -= event.sizeBytes();
-                    found.add(summary(event));
+                    found.add(summary(event, decoder.decode(event)));
                     // The placeholder of a lost event is not at the place of its ordinal.
                     lastOrdinal =
                             event.type().equals(Condition.GIVEN_UP_TYPE)
                                     ? lastOrdinal
                                     : event.ordinal();
                 } else if (System.nanoTime() - startNanos >= PAGE_NANOS) {
-                    return page(found, from(selection, event));
+                    return page(found, EventSelection.from(selection.source(), event));
                 }
             }
         }
         return page(found, null);
     }
 
-    /// {@return the parameters of the page of a stream or partition that begins with an event}
-    private static JsonFields from(EventSelection selection, RecordedEvent event) {
-        return new JsonFields()
-                .put(
-                        "from",
-                        selection.source() instanceof Source.OneStream
-                                ? event.version()
-                                : event.sequence());
+    /// {@return an event with the beginning of its data and metadata in Base64} Binary data also
+    /// comes `decoded`, or with the reason why it is `undecoded`.
+    static JsonFields event(RidgelineClient client, Parameters parameters, EventDecoder decoder) {
+        RecordedEvent event = find(client, parameters);
+        EventDecoder.Result result = decoder.decode(event);
+        JsonFields json =
+                summary(event, result)
+                        .put("contentType", event.contentType())
+                        .put("schemaId", event.schemaId())
+                        .put("data", content(event.data()))
+                        .put("metadata", content(event.metadata()));
+        return switch (result) {
+            case EventDecoder.Plain _ -> json;
+            case EventDecoder.Failed(String reason) -> json.put("undecoded", reason);
+            case EventDecoder.Decoded(String text, int schemaId, String format) ->
+                    json.put(
+                            "decoded",
+                            content(StandardCharsets.UTF_8.encode(text))
+                                    .put("schemaId", schemaId)
+                                    .put("format", format));
+        };
     }
 
-    /// {@return the event at a sequence, with the beginning of its data and metadata in Base64}
-    static JsonFields event(RidgelineClient client, Parameters parameters) {
-        long sequence = parameters.number("sequence");
-        try (Stream<RecordedEvent> events =
-                client
-                        .read(Source.partition(parameters.partition()))
-                        .from(sequence)
-                        .limit(1)
-                        .stream()) {
-            RecordedEvent event =
-                    events.findFirst()
-                            .filter(found -> found.sequence() == sequence)
-                            .orElseThrow(() ->
-                                    new ConsoleError(
-                                            ErrorCode.NOT_FOUND,
-                                            "there is no such event; search again"));
-            return summary(event)
-                    .put("partitionKey", event.partitionKey())
-                    .put("contentType", event.contentType())
-                    .put("schemaId", event.schemaId())
-                    .put("data", content(event.data()))
-                    .put("metadata", content(event.metadata()));
+    /// {@return the event at a `version` of a stream, or else at a `sequence` of a partition}
+    static RecordedEvent find(RidgelineClient client, Parameters parameters) {
+        boolean isByVersion = !parameters.text("stream").isEmpty();
+        long place = parameters.number(isByVersion ? "version" : "sequence");
+        Source source =
+                isByVersion
+                        ? Source.stream(parameters.text("stream"), parameters.text("key"))
+                        : Source.partition(parameters.partition());
+        try (Stream<RecordedEvent> events = client.read(source).from(place).limit(1).stream()) {
+            return events.findFirst()
+                    .filter(found -> (isByVersion ? found.version() : found.sequence()) == place)
+                    .orElseThrow(() ->
+                            new ConsoleError(
+                                    ErrorCode.NOT_FOUND,
+                                    "there is no such event; it may have been deleted"));
         }
     }
 
     /// {@return an event as a row of a list}
-    static JsonFields summary(RecordedEvent event) {
+    static JsonFields summary(RecordedEvent event, EventDecoder.Result decoding) {
         return new JsonFields()
                 .put("id", event.id().toString())
                 .put("stream", event.stream())
+                .put("partitionKey", event.partitionKey())
                 .put("version", event.version())
                 .put("partition", event.partition())
                 .put("sequence", event.sequence())
@@ -164,12 +168,29 @@ final class EventQueries {
                 .put(
                         "tags",
                         event.tags().stream().map(tag -> tag.key() + "=" + tag.value()).toList())
-                .put(
-                        "preview",
-                        new String(beginning(event.data(), PREVIEW_BYTES), StandardCharsets.UTF_8));
+                .put("preview", preview(event.data(), decoding));
     }
 
-    private static JsonFields content(ByteBuffer bytes) {
+    private static String preview(ByteBuffer data, EventDecoder.Result decoding) {
+        if (decoding instanceof EventDecoder.Decoded decoded) {
+            return beginning(decoded.json(), PREVIEW_BYTES);
+        }
+        return EventDecoder.isBinary(data)
+                ? GroupText.counted(data.remaining(), "byte") + " of binary data"
+                : new String(beginning(data, PREVIEW_BYTES), StandardCharsets.UTF_8);
+    }
+
+    /// {@return the first characters of a text, without half of a surrogate pair at the end}
+    static String beginning(String text, int lengthMax) {
+        if (text.length() <= lengthMax) {
+            return text;
+        }
+        return text.substring(
+                0, Character.isLowSurrogate(text.charAt(lengthMax)) ? lengthMax - 1 : lengthMax);
+    }
+
+    /// {@return the `size` of some bytes, and their beginning in `base64`}
+    static JsonFields content(ByteBuffer bytes) {
         return new JsonFields()
                 .put("size", bytes.remaining())
                 .put(

@@ -1,10 +1,13 @@
 package io.ridgeline.console;
 
+import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.Read;
+import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.SubscriptionBuilder;
 import io.ridgeline.client.Tag;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /// The events that a user has asked for.
@@ -33,9 +36,10 @@ record EventSelection(Source source, String streamPrefix, String type, @Nullable
     }
 
     private static @Nullable Tag tag(String text) {
-        if (text.isEmpty()) {
-            return null;
-        }
+        return text.isEmpty() ? null : parseTag(text);
+    }
+
+    static Tag parseTag(String text) {
         int separator = text.indexOf('=');
         if (separator < 1) {
             throw new IllegalArgumentException(
@@ -57,6 +61,31 @@ record EventSelection(Source source, String streamPrefix, String type, @Nullable
             read.tag(tag.key(), tag.value());
         }
         return read;
+    }
+
+    /// {@return a backward read that begins where the parameters of a page say} A stream or a
+    /// partition cannot begin at a time, so the caller passes over their events after `until`.
+    Read newestFirst(RidgelineClient client, Parameters parameters) {
+        Instant until = parameters.time("until");
+        boolean isAll = source.equals(Source.all());
+        // A local read also works without a quorum.
+        Read read = read(client).local().backward();
+        if (isAll && !parameters.text("before").isEmpty()) {
+            read.afterOrdinal(parameters.ordinal("before"));
+        } else if (isAll && until != null) {
+            read.fromTime(until);
+        } else if (!isAll && !parameters.text("from").isEmpty()) {
+            read.from(parameters.number("from"));
+        }
+        return read;
+    }
+
+    /// {@return the parameters of the page of a stream or partition that begins with an event}
+    static JsonFields from(Source source, RecordedEvent event) {
+        return new JsonFields()
+                .put(
+                        "from",
+                        source instanceof Source.OneStream ? event.version() : event.sequence());
     }
 
     SubscriptionBuilder subscribe(RidgelineClient client) {

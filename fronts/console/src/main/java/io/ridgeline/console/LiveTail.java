@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Sends new events to a browser, as lines of JSON. Nobody can read thousands of events a second,
 /// so a line has only a few of them, and the number of those left out.
@@ -23,12 +25,17 @@ final class LiveTail implements EventHandler {
     private static final Duration LIFETIME = Duration.ofMinutes(30);
 
     private final HttpServerResponse response;
+    private final EventDecoder decoder;
+    private final @Nullable TextSearch search;
     private final List<JsonFields> unsent = new ArrayList<>();
     private long omitted;
     private boolean isLive;
 
-    LiveTail(HttpServerResponse response) {
+    /// @param text the text that the events must contain; empty for all
+    LiveTail(HttpServerResponse response, EventDecoder decoder, String text) {
         this.response = response;
+        this.decoder = decoder;
+        search = text.isEmpty() ? null : new TextSearch(text, decoder);
     }
 
     /// Blocks until the browser has left or the subscription has ended.
@@ -60,9 +67,17 @@ final class LiveTail implements EventHandler {
     }
 
     @Override
-    public synchronized void onEvent(RecordedEvent event) {
+    public void onEvent(RecordedEvent event) {
+        if (search == null) {
+            add(() -> EventQueries.summary(event, decoder.decode(event)));
+        } else {
+            search.find(event).ifPresent(row -> add(() -> row));
+        }
+    }
+
+    private synchronized void add(Supplier<JsonFields> row) {
         if (unsent.size() < EVENTS_PER_LINE_MAX) {
-            unsent.add(EventQueries.summary(event));
+            unsent.add(row.get());
         } else {
             omitted++;
         }

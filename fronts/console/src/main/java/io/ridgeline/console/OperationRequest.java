@@ -1,6 +1,8 @@
 package io.ridgeline.console;
 
+import io.ridgeline.admin.GroupDeletion;
 import io.ridgeline.admin.GroupPause;
+import io.ridgeline.admin.GroupReset;
 import io.ridgeline.admin.LayoutUpdate;
 import io.ridgeline.admin.OperationContext;
 import io.ridgeline.admin.OperationException;
@@ -78,6 +80,9 @@ final class OperationRequest {
             case "group-resume" -> report(GroupPause.run(context, group(), false));
             case "group-retry" -> report(ParkedChange.retry(context, group(), parkedStreams()));
             case "group-skip" -> skipParked();
+            case "group-reset" ->
+                    report(GroupReset.plan(context, group(), parameters.groupStart()).run(context));
+            case "group-delete" -> report(GroupDeletion.plan(context, group()).run(context));
             // A page cannot tell whether a download is safely on disk, so it deletes no last
             // copies.
             case "rejoin" ->

@@ -3,6 +3,7 @@ package io.ridgeline.console;
 import io.ridgeline.admin.PartitionNumbers;
 import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.api.forms.Ids;
+import io.ridgeline.client.GroupStart;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -40,6 +41,17 @@ record Parameters(JsonObject json) {
             throw new IllegalArgumentException(name + " is missing; enter a value");
         }
         return text(name).strip();
+    }
+
+    /// {@return a name that must be there} Spaces at its ends belong to it.
+    String name(String name) {
+        String _ = required(name);
+        return text(name);
+    }
+
+    /// {@return the lines of a parameter that are not blank}
+    List<String> lines(String name) {
+        return text(name).lines().filter(line -> !line.isBlank()).toList();
     }
 
     boolean flag(String name) {
@@ -91,6 +103,25 @@ record Parameters(JsonObject json) {
     /// {@return a small number from 0; null if it is missing}
     @Nullable Integer count(String name) {
         return text(name).isBlank() ? null : Math.clamp(number(name), 0, Integer.MAX_VALUE);
+    }
+
+    /// {@return the place at which a group begins: `from` is `start`, `end`, or `time` with `time`}
+    GroupStart groupStart() {
+        return switch (required("from")) {
+            case "start" -> GroupStart.START;
+            case "end" -> GroupStart.END;
+            case "time" -> {
+                Instant time = time("time");
+                if (time == null) {
+                    throw new IllegalArgumentException(
+                            "the time is missing; enter one such as 2026-12-24 18:00");
+                }
+                yield GroupStart.at(time);
+            }
+            default ->
+                    throw new IllegalArgumentException(
+                            "from is '%s'; choose start, end or time".formatted(text("from")));
+        };
     }
 
     int partition() {

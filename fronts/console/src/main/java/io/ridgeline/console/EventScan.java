@@ -1,0 +1,90 @@
+package io.ridgeline.console;
+
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.Read;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.Source;
+import io.ridgeline.spi.storage.Condition;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// One step of a search that no index answers. The page requests step after step, so a scan ends as
+/// soon as the page stops asking, and the node keeps nothing in between.
+///
+/// The answer has the `items` that were found, the number of events `scanned`, the time that it has
+/// `reached`, and `next` with the parameters of the next step, unless the events are at their end.
+final class EventScan {
+    private static final int ITEMS_MAX = 50;
+    private static final int EVENTS_MAX = 10_000;
+    private static final long BYTES_MAX = 32 << 20;
+    private static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    private EventScan() {}
+
+    /// Scans the events of a selection, newest first.
+    ///
+    /// @param match yields the item for an event that is wanted
+    static JsonFields backward(
+            Read read, Source source, Function<RecordedEvent, Optional<JsonFields>> match) {
+        return run(read, source, "before", match);
+    }
+
+    /// Scans all events, in the cluster order.
+    ///
+    /// @param match yields the item for an event that is wanted
+    static JsonFields forward(Read read, Function<RecordedEvent, Optional<JsonFields>> match) {
+        return run(read, Source.all(), "after", match);
+    }
+
+    private static JsonFields run(
+            Read read,
+            Source source,
+            String ordinalParameter,
+            Function<RecordedEvent, Optional<JsonFields>> match) {
+        List<JsonFields> items = new ArrayList<>();
+        int scanned = 0;
+        long bytes = 0;
+        long startNanos = System.nanoTime();
+        RecordedEvent last = null;
+        JsonFields next = null;
+        try (EventIterator events = read.iterator()) {
+            while (next == null && events.hasNext()) {
+                RecordedEvent event = events.next();
+                if (last != null
+                        && (items.size() >= ITEMS_MAX
+                                || scanned >= EVENTS_MAX
+                                || bytes >= BYTES_MAX
+                                || System.nanoTime() - startNanos >= NANOS_MAX)) {
+                    // A text, since JavaScript would round the number.
+                    next =
+                            source.equals(Source.all())
+                                    ? new JsonFields()
+                                            .put(ordinalParameter, Long.toString(last.ordinal()))
+                                    : EventSelection.from(source, event);
+                } else if (!event.type().equals(Condition.GIVEN_UP_TYPE)) {
+                    // The placeholder of a lost event has no content, and is not at the place of
+                    // its ordinal.
+                    match.apply(event).ifPresent(items::add);
+                    scanned++;
+                    bytes += event.sizeBytes();
+                    last = event;
+                }
+            }
+        }
+        return new JsonFields()
+                .put("items", items)
+                .put("scanned", scanned)
+                .put("reached", timeOf(last))
+                .put("next", next);
+    }
+
+    private static @Nullable Instant timeOf(@Nullable RecordedEvent event) {
+        return event == null ? null : event.commitTime().orElse(null);
+    }
+}

@@ -1,0 +1,142 @@
+package io.ridgeline.console;
+
+import io.ridgeline.admin.json.GroupJson;
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.ReservedNames;
+import io.ridgeline.client.GroupStatus;
+import io.ridgeline.client.Groups;
+import io.ridgeline.client.NotFoundException;
+import io.ridgeline.client.ParkedStream;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Tells how far each consumer group has got with one event. Groups keep no record of single
+/// events, so this follows from their checkpoints and their parked streams.
+final class GroupProgress {
+    private static final int GROUPS_MAX = 200;
+    private static final int PARKED_PER_PAGE = 1_000;
+    private static final int PARKED_PAGES_MAX = 20;
+
+    private enum State {
+        /// The checkpoint is at or beyond the event. The group has handled it, unless it began
+        /// later, or an operator has skipped the event.
+        PASSED,
+        /// The checkpoint is before the event.
+        PENDING,
+        /// The event has failed.
+        PARKED,
+        /// An earlier event of its stream has failed.
+        BLOCKED,
+        /// The checkpoint has passed the event, but it may be parked, or among those of a retry.
+        UNKNOWN
+    }
+
+    private final Groups groups;
+    private final RecordedEvent event;
+    private int pagesLeft = PARKED_PAGES_MAX;
+
+    private GroupProgress(Groups groups, RecordedEvent event) {
+        this.groups = groups;
+        this.event = event;
+    }
+
+    /// {@return the groups that select an event, and their number}
+    static JsonFields of(RidgelineClient client, Parameters parameters) {
+        GroupProgress progress =
+                new GroupProgress(client.groups(), EventQueries.find(client, parameters));
+        List<GroupStatus> selecting =
+                client.groups().list().stream().filter(progress::maySelect).toList();
+        List<JsonFields> items = new ArrayList<>();
+        for (GroupStatus group : selecting.subList(0, Math.min(selecting.size(), GROUPS_MAX))) {
+            try {
+                items.add(progress.describe(group));
+            } catch (NotFoundException _) {
+                // The group was deleted meanwhile.
+            }
+        }
+        return new JsonFields().put("items", items).put("total", selecting.size());
+    }
+
+    /// Ignores queries and patterns, which only the nodes evaluate.
+    private boolean maySelect(GroupStatus group) {
+        if (event.type().startsWith(ReservedNames.PREFIX)) {
+            return false;
+        }
+        boolean isInSource =
+                switch (group.source()) {
+                    case Source.OneStream(String stream, String key) -> isOfStream(stream, key);
+                    case Source.OneKey(String key) -> key.equals(event.partitionKey());
+                    default -> true;
+                };
+        return isInSource
+                && (group.streamPrefixes().isEmpty()
+                        || group.streamPrefixes().stream().anyMatch(event.stream()::startsWith))
+                && (group.types().isEmpty() || group.types().contains(event.type()))
+                && event.tags().containsAll(group.tags());
+    }
+
+    private boolean isOfStream(String stream, String key) {
+        return stream.equals(event.stream())
+                && (key.isEmpty() ? stream : key).equals(event.partitionKey());
+    }
+
+    private JsonFields describe(GroupStatus group) {
+        JsonFields json =
+                new JsonFields()
+                        .put("group", group.name())
+                        .put("mode", GroupJson.mode(group))
+                        .put("groupState", group.state())
+                        .put(
+                                "isSelected",
+                                !group.hasQuery()
+                                        && group.streamPattern().isEmpty()
+                                        && group.typePattern().isEmpty());
+        if (group.parkedStreams() == 0) {
+            return json.put("state", byCheckpoint(group));
+        }
+        String token = "";
+        do {
+            if (--pagesLeft < 0) {
+                return json.put("state", hasPassed(group) ? State.UNKNOWN : State.PENDING);
+            }
+            Groups.ParkedPage page = groups.parked(group.name(), token, PARKED_PER_PAGE);
+            for (ParkedStream parked : page.streams()) {
+                if (holdsEvent(parked, group)) {
+                    return json.put("parked", GroupJson.of(parked))
+                            .put(
+                                    "state",
+                                    parked.version() == event.version()
+                                            ? State.PARKED
+                                            : State.BLOCKED);
+                }
+            }
+            token = page.nextPageToken();
+        } while (!token.isEmpty());
+        // A retry may have taken the stream off the list since the status was read.
+        GroupStatus after = groups.status(group.name());
+        boolean isSettled = after.parkedStreams() == group.parkedStreams();
+        return json.put(
+                "state", isSettled || !hasPassed(after) ? byCheckpoint(after) : State.UNKNOWN);
+    }
+
+    private boolean holdsEvent(ParkedStream parked, GroupStatus group) {
+        return isOfStream(parked.stream(), parked.partitionKey())
+                && (group.isByEvent()
+                        ? parked.version() == event.version()
+                        : parked.version() <= event.version());
+    }
+
+    private State byCheckpoint(GroupStatus group) {
+        if (!hasPassed(group)) {
+            return State.PENDING;
+        }
+        return group.retryingStreams() > 0 ? State.UNKNOWN : State.PASSED;
+    }
+
+    private boolean hasPassed(GroupStatus group) {
+        return group.checkpoint() >= event.ordinal();
+    }
+}

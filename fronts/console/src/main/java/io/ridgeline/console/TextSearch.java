@@ -1,0 +1,84 @@
+package io.ridgeline.console;
+
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Finds a text in the data and the metadata of events, in upper or lower case. Binary data is
+/// searched as it is shown: decoded by its schema.
+final class TextSearch {
+    private static final int TEXT_LENGTH_MAX = 200;
+    private static final int LENGTH_BEFORE = 30;
+    private static final int LENGTH_AFTER = 200;
+
+    private final Pattern pattern;
+    private final EventDecoder decoder;
+    private int undecoded;
+
+    TextSearch(String text, EventDecoder decoder) {
+        if (text.isEmpty() || text.length() > TEXT_LENGTH_MAX) {
+            throw new IllegalArgumentException(
+                    "the text has %d characters; enter 1 to %d"
+                            .formatted(text.length(), TEXT_LENGTH_MAX));
+        }
+        pattern =
+                Pattern.compile(
+                        text, Pattern.LITERAL | Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
+        this.decoder = decoder;
+    }
+
+    /// {@return a step of an [EventScan], with the number of events that were searched `undecoded`}
+    static JsonFields step(RidgelineClient client, Parameters parameters, EventDecoder decoder) {
+        TextSearch search = new TextSearch(parameters.text("text"), decoder);
+        EventSelection selection = EventSelection.of(parameters);
+        Instant until = parameters.time("until");
+        JsonFields step =
+                EventScan.backward(
+                        selection.newestFirst(client, parameters),
+                        selection.source(),
+                        event ->
+                                until != null && event.commitTime().orElse(until).isAfter(until)
+                                        ? Optional.empty()
+                                        : search.find(event));
+        return step.put("undecoded", search.undecoded);
+    }
+
+    /// {@return the row of an event with its first `match`; empty if it lacks the text}
+    Optional<JsonFields> find(RecordedEvent event) {
+        EventDecoder.Result result = decoder.decode(event);
+        if (result instanceof EventDecoder.Failed) {
+            undecoded++;
+        }
+        String data =
+                result instanceof EventDecoder.Decoded decoded ? decoded.json() : event.dataText();
+        return excerpt("data", data)
+                .or(() -> excerpt("metadata", event.metadataText()))
+                .map(match -> EventQueries.summary(event, result).put("match", match));
+    }
+
+    private Optional<JsonFields> excerpt(String part, String content) {
+        Matcher found = pattern.matcher(content);
+        if (!found.find()) {
+            return Optional.empty();
+        }
+        int start = Math.max(0, found.start() - LENGTH_BEFORE);
+        if (Character.isLowSurrogate(content.charAt(start)) && start > 0) {
+            start--;
+        }
+        return Optional.of(
+                new JsonFields()
+                        .put("part", part)
+                        .put(
+                                "before",
+                                (start > 0 ? "…" : "") + content.substring(start, found.start()))
+                        .put("text", found.group())
+                        .put(
+                                "after",
+                                EventQueries.beginning(
+                                        content.substring(found.end()), LENGTH_AFTER)));
+    }
+}
